@@ -29,7 +29,7 @@ from database import APP, Client
 from http_from_tab import Chromium
 from shared.results import finish, machine, say, summary
 
-from ftweb.cli.checks.packages import prepare
+from ftweb.cli.checks.native_packages import prepare_for_native_host
 from tests.e2e.classroom import APPS, Bridge, Classroom, FurtherBridge, until
 from tests.lan.lan import Lan
 
@@ -159,7 +159,7 @@ def main() -> None:
     options = parser.parse_args()
     if options.part == "rate":
         database.install_gunicorn()
-    prepare(APP)  # the LAN has no way to a package index
+    prepare_for_native_host(APP)  # the LAN has no way to a package index
     with Lan() as lan, ThreadPoolExecutor() as pool:
         if options.part == "votes":
             work = measure_votes(lan, options.runs)

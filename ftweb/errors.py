@@ -110,7 +110,8 @@ CODES: Final[dict[str, str]] = {
     # starting
     "app_missing": "There is no app at that path.",
     "app_broken": "The app failed to import; file and line are given.",
-    "upgrade_failed": "The saved data could not be upgraded to the app's version; it is unchanged.",
+    "upgrade_failed": "The saved data could not be upgraded to the app's version, or has a "
+    "database or folder that the app no longer declares; it is unchanged.",
     "data_too_new": "The data was saved by a later version of the app; it is unchanged.",
     "packages_failed": "The packages in the app's requirements.txt cannot be installed for tabs.",
     "port_in_use": "Another program listens on that port.",
@@ -118,6 +119,8 @@ CODES: Final[dict[str, str]] = {
     "bad_certificate": "The certificate or key for HTTPS cannot be used; the message says why.",
     "nats_missing": "The NATS client or server is not installed; the message says how to get it.",
     "server_not_found": "No server of that name answers on this network.",
+    "data_unclear": "The project has had other data than the command finds; say which you mean.",
+    "option_missing": "The app would lack an option or a variable; the message names what to add.",
     "site_exists": "The site exists, but its data is not here; the message says how to join it.",
     "bad_address": "What was given to findBridge is not a host with a port.",
     "address_blocked": "A page from a public address may not reach a private one; scan again.",

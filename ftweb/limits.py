@@ -190,9 +190,13 @@ BOOT_SECONDS: Final = 30.0
 VOTERS: Final = 16
 """Voters that a configuration may name. Honest leaders aim at five."""
 
-SITE_MACHINES: Final = 3
-"""With so many bridges, an app that waits is a site (:mod:`ftweb.raft.site`). Fewer voters survive
-no loss."""
+SITE_MACHINES: Final = 2
+"""With so many bridges, an app that waits and has a database or a folder is a site
+(:mod:`ftweb.raft.site`). Two histories of its rows could not always be merged."""
+
+SITE_VOTERS: Final = 3
+"""Fewer voters survive no loss. So a site that has had so many keeps them, and an app with only a
+state becomes a site with so many bridges. Until then its tabs vote, and can outlive a laptop."""
 
 NAMED_CHANNELS: Final = 128
 """Clients that a member may name as the other ends of its data channels. It accepts fewer calls,

@@ -43,7 +43,8 @@ from pyodide.ffi import to_js
 
 from ftweb.app import Server, load_app
 from ftweb.app.api import hashing, threadless
-from ftweb.app.api.loader import SHARED_LIBRARIES, SITE, use_packages
+from ftweb.app.api.loader import APP_FILE, SHARED_LIBRARIES, SITE, use_packages, watch_writes
+from ftweb.app.disk.workspace import locate
 from ftweb.app.web_app import read_web_app
 from ftweb.errors import AppLoadError
 from ftweb.flyweb.wsgi import replace_adapters
@@ -158,6 +159,8 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
         bundle = await download(url)
     except Exception as error:  # a JavaScript error
         raise OSError(f"The app could not be downloaded from {url}: {error}") from error
+    if found := locate(APP_DIR / APP_FILE):
+        found[0].importing = True  # or the running version would take the new files for its writes
     unpack(bundle.to_bytes(), sha256)
     sources = own_sources()
     await load_packages(sources)
@@ -170,8 +173,7 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
     os.chdir(APP_DIR)
     with hasher.allow_blocking() if hasher else contextlib.nullcontext():
         server = load_app(APP_DIR, in_tab=True)
-    if server.has_disk and server.workspace is not None:
-        server.workspace.take_writes = writes.watch(APP_DIR)
+    watch_writes(server, writes.watch(APP_DIR))
     server.directory = None  # it is the working directory for good
     if server.replication != "active":  # replicas check each request at once
         server.hasher = hasher

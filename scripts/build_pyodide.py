@@ -57,6 +57,7 @@ NOT_FOR_TABS = (
     "ftweb/app/api/describer.py",
     "ftweb/app/api/upgrade.py",
     "ftweb/app/disk/held_threads.py",
+    "ftweb/app/disk/late_clean_up.py",
     "ftweb/app/native_lock.py",
     "ftweb/audit/",
     "ftweb/bridge/",

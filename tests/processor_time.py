@@ -5,6 +5,8 @@ import os
 import psutil
 import pytest
 
+from tests.cli.fork_server import ForkedCommand
+
 STARTED = pytest.StashKey[float]()
 
 
@@ -17,7 +19,7 @@ def read_processor_time(item):
     if item.get_closest_marker("browser"):
         times = psutil.cpu_times()
         return times.user + times.nice + times.system
-    return sum(os.times()[:4])
+    return sum(os.times()[:4]) + ForkedCommand.processor_seconds
 
 
 @pytest.hookimpl(tryfirst=True)

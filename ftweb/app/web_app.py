@@ -6,6 +6,7 @@ app's packages, where other processes and later commands find it, and travels in
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Final
 
@@ -36,6 +37,29 @@ class WebApp(msgspec.Struct, frozen=True, kw_only=True):
     """The words of the command line that gave ``environment``."""
     requirements: str = ""
     """The file that lists its packages; empty for the usual ones."""
+
+    @property
+    def env_file(self) -> str:
+        """The file that ``--env-file`` has named; empty if there is none."""
+        words = self.environment_options
+        return words[1] if words[:1] == ["--env-file"] else ""
+
+    @property
+    def variables(self) -> dict[str, str]:
+        """Each word that has followed ``--env``, by the name of its variable."""
+        words = self.environment_options[3 if self.env_file else 1 :: 2]
+        return {word.partition("=")[0]: word for word in words}
+
+    def list_options(self) -> Iterator[tuple[str, str]]:
+        """Yield each option with its argument. Of a variable that is only the name."""
+        for option, values in (
+            ("--database", self.databases),
+            ("--folder", self.folders),
+            ("--requirements", [self.requirements]),
+            ("--env-file", [self.env_file]),
+            ("--env", [*self.variables]),
+        ):
+            yield from ((option, value) for value in values if value)
 
 
 def is_in_memory(address: str) -> bool:

@@ -1,8 +1,7 @@
 """Edits an app's databases and folders from one of several machines, whose bridge is stopped.
 
 That machine's data may be behind. So it takes part for a moment, without serving anybody: it dials
-the others, catches up, and logs the change (:mod:`ftweb.bridge.maintenance.site_editor`). One of
-only two machines goes on alone if the other does not answer, as after any restart.
+the others, catches up, and logs the change (:mod:`ftweb.bridge.maintenance.site_editor`).
 """
 
 from __future__ import annotations

@@ -116,7 +116,7 @@ class Web:
                 *FindEndpoint(token, hosts, config.host, self.catch_up).routes(),
                 *self._list_socket_routes(links),
                 Mount("/ftweb/files", app=self._files),
-                Mount("/", app=shared_with_pages(guard_bundle(assets, gate, verifier), hosts)),
+                Mount("/", shared_with_pages(guard_bundle(assets, gate, verifier, relay), hosts)),
             ]
         )
         self.app = SecurityMiddleware(self._make_front(own, assets, playground), hosts)

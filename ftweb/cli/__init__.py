@@ -17,15 +17,20 @@ Each part imports only from those below it::
     serve/       ``run``, ``dev``, ``bridge``, ``rescue`` and ``open``, and what they print
     data/        ``backup``, ``restore``, ``database``, ``audit`` and ``keep``
     checks/      ``check`` and ``types``: imports an app, installs its packages, finds mistakes
+    web_app      turns ``module:app`` and its options into an app, with remembered_options
+    sites        which data directories a project has, also after it has moved
     datadir      where a server's data is saved by default
-    network      the options that say how a bridge is reached
+    network      the options that say how a bridge is reached, with remembered_network
     signals      stops a command before its bridge runs
-    terminal     logs, colours and quoting in any terminal
+    terminal     logs, questions, colours and quoting in any terminal
     builtin      finds the built-in apps, as in ``ftweb run voting``
     errors       turns an error into one line and an exit status
 """
 
 from __future__ import annotations
+
+# Child processes that run an app's code import parts of this package, and need no commands.
+__lazy_modules__ = ["ftweb.cli.commands"]
 
 from ftweb.cli.commands import main
 

@@ -59,6 +59,28 @@ _native = click.option(
     help="Run the app in this machine's own Python, so that it needs no tab and can use any "
     "package.",
 )
+_native_as_before = click.option(
+    "--native/--no-native",
+    default=None,
+    help="Run the app in this machine's own Python, so that it needs no tab and can use any "
+    "package; default: as last time, and for a built-in app in a tab.",
+)
+_forget = click.option(
+    "--forget-options",
+    is_flag=True,
+    help="For MODULE:APP: take only the app's options of this command, not those of the last start "
+    "too.",
+)
+_start_empty = click.option(
+    "--start-empty",
+    is_flag=True,
+    help="Start on the project's first content, although it has had data that is gone.",
+)
+_allow_stale = click.option(
+    "--allow-stale",
+    is_flag=True,
+    help="On a stopped machine of a site: save its data, although the others may have later rows.",
+)
 _hosting = click.option(
     "--hosting",
     type=click.Choice(["trusted", "anyone"]),
@@ -70,7 +92,12 @@ _token = click.option(
 )
 _FILE = click.Path(path_type=Path)
 _NETWORK = (
-    _host,
+    click.option(
+        "--host",
+        metavar="A",
+        default="",
+        help="Address to listen on; default: all of this machine's, or for a site as last time.",
+    ),
     _port,
     click.option("--no-mdns", is_flag=True, help="Do not publish or look for the server by name."),
     click.option(
@@ -102,6 +129,11 @@ _NETWORK = (
     ),
     click.option(
         "--keyfile", metavar="FILE", type=_FILE, help="Its key, if that is a separate file."
+    ),
+    click.option(
+        "--forget-network",
+        is_flag=True,
+        help="Drop the address, proxy and certificate of a site's last start.",
     ),
 )
 
@@ -153,7 +185,7 @@ def cli(context: click.Context) -> None:
     "among the user's data.",
 )
 @click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
-@_native
+@_native_as_before
 @_hosting
 @_network
 @click.option(
@@ -172,6 +204,7 @@ def cli(context: click.Context) -> None:
     help="Replace the presenter's link and the join code, if the link or a backup has leaked. The "
     "data stays.",
 )
+@_start_empty
 @click.option(
     "--json",
     "as_json",
@@ -179,16 +212,18 @@ def cli(context: click.Context) -> None:
     help="Say where the server is as one line of JSON on stdout; logs go to stderr.",
 )
 @web_app_options
+@_forget
 def run(
     app_dir: Path,
     name: str | None,
     data: Path | None,
     no_browser: bool,
-    native: bool,
+    native: bool | None,
     hosting: str | None,
     audit: bool,
     new_join_code: bool,
     new_presenter_token: bool,
+    start_empty: bool,
     as_json: bool,
     **network: Any,
 ) -> None:
@@ -201,7 +236,7 @@ def run(
     files, auction, sketch, asgi, hands-up, fastapi or flask.
 
     An existing web app needs no file for ftweb. Give MODULE:APP or "MODULE:FACTORY()" as for
-    gunicorn, or a Django project's directory.
+    gunicorn, or a Django project's directory. It keeps the options of its last start.
 
     \b
     Examples:
@@ -225,7 +260,7 @@ def run(
 
     run_app(
         RunOptions(
-            app_dir=choose_app(app_dir, network),
+            app_dir=choose_app(app_dir, network, use="run", name=name, data=data),
             name=name,
             network=NetworkOptions(**network),
             data=data,
@@ -235,6 +270,7 @@ def run(
             audit=audit,
             new_join_code=new_join_code,
             new_presenter_token=new_presenter_token,
+            start_empty=start_empty,
             as_json=as_json,
         )
     )
@@ -302,7 +338,7 @@ def dev(
 
     develop(
         DevOptions(
-            app_dir=choose_app(app_dir, web),
+            app_dir=choose_app(app_dir, web, use="dev"),
             port=port,
             data=data,
             open_browser=not (no_browser or as_json),
@@ -320,9 +356,14 @@ def dev(
     is_flag=True,
     help="List every file that phones get, and what stays on the laptop and why.",
 )
-@click.option("--native", is_flag=True, help="Check it for `ftweb run --native`.")
+@click.option(
+    "--native/--no-native",
+    default=None,
+    help="Check it for `ftweb run --native`, or for tabs; default: as it was last run.",
+)
 @web_app_options
-def check(app_dir: Path, as_json: bool, with_files: bool, native: bool, **web: Any) -> None:
+@_forget
+def check(app_dir: Path, as_json: bool, with_files: bool, native: bool | None, **web: Any) -> None:
     """Describe an app, or what is wrong with it, without running it.
 
     app.py is imported in a separate process, with only the modules that tabs have. Missing packages
@@ -397,6 +438,7 @@ def types(app_dir: Path, output: Path | None) -> None:
 @click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
 @click.option("--json", "as_json", is_flag=True, help="As for `ftweb run`, once the class is here.")
 @web_app_options
+@_forget
 def rescue(
     app_dir: Path,
     link: str,
@@ -424,7 +466,7 @@ def rescue(
 
     token, links_port = read_link(link)
     options = RunOptions(
-        app_dir=choose_app(app_dir, network),
+        app_dir=choose_app(app_dir, network, data=data),
         name=None,
         network=NetworkOptions(port=(links_port or PORT) if port is None else port, **network),
         data=data,
@@ -462,7 +504,7 @@ def bridge(
     as_json: bool,
     **network: Any,
 ) -> None:
-    """Join a running server with this laptop, so that the first one may leave.
+    """Join a running server with this laptop, which then has a copy of its data.
 
     On the first laptop `ftweb run` prints the whole command. ADDRESS is where its bridge is, with
     the presenter token, which is never sent: both sides prove that they know it. The app comes from
@@ -772,15 +814,17 @@ def _choose_data(which: dict[str, Any]) -> DataOptions:
     """Read the options of :func:`_which_server`."""
     from ftweb.cli.data.backup import DataOptions
 
-    app = choose_app(which["app"], which, recalls=True)
-    return DataOptions(data=which["data"], app=app, name=which["name"])
+    app = choose_app(which["app"], which, use="data", name=which["name"], data=which["data"])
+    start_empty = which.get("start_empty", False)
+    return DataOptions(data=which["data"], app=app, name=which["name"], start_empty=start_empty)
 
 
 @cli.command()
 @click.argument("file", metavar="FILE", type=click.Path(path_type=Path, dir_okay=False))
 @_which_server
 @click.option("--force", is_flag=True, help="Replace FILE if it exists.")
-def backup(file: Path, force: bool, **which: Any) -> None:
+@_allow_stale
+def backup(file: Path, force: bool, allow_stale: bool, **which: Any) -> None:
     """Save a server's state, keys and shared files in FILE.
 
     The server may be running: the file has everything that was acknowledged before. Without options
@@ -795,7 +839,7 @@ def backup(file: Path, force: bool, **which: Any) -> None:
     """
     from ftweb.cli.data.backup import back_up
 
-    back_up(file, _choose_data(which), force=force)
+    back_up(file, _choose_data(which), force=force, allow_stale=allow_stale)
 
 
 @cli.command()
@@ -838,7 +882,10 @@ def database() -> None:
 @_which_server
 @click.option("--of", metavar="PATH", help="One of several databases, or a folder for a zip file.")
 @click.option("--force", is_flag=True, help="Replace FILE if it exists.")
-def database_export(file: Path, of: str | None, force: bool, **which: Any) -> None:
+@_allow_stale
+def database_export(
+    file: Path, of: str | None, force: bool, allow_stale: bool, **which: Any
+) -> None:
     """Write the database to FILE, also while the app runs.
 
     \b
@@ -848,17 +895,20 @@ def database_export(file: Path, of: str | None, force: bool, **which: Any) -> No
     """
     from ftweb.cli.data.database import export_database
 
-    export_database(file, _choose_data(which), of=of, force=force)
+    export_database(file, _choose_data(which), of=of, force=force, allow_stale=allow_stale)
 
 
 @database.command("import")
 @click.argument("file", metavar="FILE", type=click.Path(path_type=Path, dir_okay=False))
 @_which_server
 @click.option("--of", metavar="PATH", help="One of several databases.")
-def database_import(file: Path, of: str | None, **which: Any) -> None:
+@click.option("--force", is_flag=True, help="Drop or change live rows without asking.")
+@_start_empty
+def database_import(file: Path, of: str | None, force: bool, **which: Any) -> None:
     """Replace a stopped app's database with FILE.
 
-    The app's migrations run on it first, and the old data is kept as a copy.
+    It asks first if that drops or changes rows. The app's migrations run on the file, and the old
+    data is kept as a copy.
 
     \b
     Examples:
@@ -866,7 +916,7 @@ def database_import(file: Path, of: str | None, **which: Any) -> None:
     """
     from ftweb.cli.data.database import import_database
 
-    import_database(file, _choose_data(which), of=of)
+    import_database(file, _choose_data(which), of=of, force=force)
 
 
 @database.command(
@@ -874,6 +924,7 @@ def database_import(file: Path, of: str | None, **which: Any) -> None:
 )
 @click.argument("arguments", nargs=-1, required=True, type=click.UNPROCESSED)
 @_which_server
+@_start_empty
 def database_run(arguments: tuple[str, ...], **which: Any) -> None:
     """Run Python on a stopped app's data.
 

@@ -28,6 +28,7 @@ PORTS_TRIED: Final = 20
 @dataclass(frozen=True, kw_only=True, slots=True)
 class NetworkOptions:
     host: str
+    """Empty for all addresses."""
     port: int
     no_mdns: bool
     nats: str = dataclasses.field(default="", repr=False)
@@ -35,6 +36,7 @@ class NetworkOptions:
     trusted_proxy: tuple[str, ...] = ()
     certfile: Path | None = None
     keyfile: Path | None = None
+    forget_network: bool = False
 
     def to_config_fields(self, *, name: str | None = None) -> dict[str, Any]:
         """The fields of a :class:`~ftweb.bridge.BridgeConfig`, for the server of that name.
@@ -43,21 +45,19 @@ class NetworkOptions:
             click.UsageError: an option is invalid.
             FtwebError: the port, the certificate or NATS cannot be used.
         """
+        fields = self.check_values()
+        host = host_to_listen_on(self.host or "0.0.0.0")
+        check_port(host, self.port, name=name)
+        return {"host": host, "port": self.port, "mdns": not self.no_mdns, **fields}
+
+    def check_values(self) -> dict[str, Any]:
+        """Return those of the fields that can be checked without listening. It raises likewise."""
         check_nats(self.nats)
         proxy = self._proxy()
         if self.keyfile and not self.certfile:
             raise _make_usage_error("--keyfile needs --certfile.")
         certificate = load_certificate(self.certfile, self.keyfile) if self.certfile else None
-        host = host_to_listen_on(self.host)
-        check_port(host, self.port, name=name)
-        return {
-            "host": host,
-            "port": self.port,
-            "mdns": not self.no_mdns,
-            "nats": self.nats,
-            "proxy": proxy,
-            "certificate": certificate,
-        }
+        return {"nats": self.nats, "proxy": proxy, "certificate": certificate}
 
     def _proxy(self) -> Proxy | None:
         if self.public_url is None:

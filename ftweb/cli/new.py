@@ -16,9 +16,6 @@ from typing import Final
 import click
 
 from ftweb.app.api.server import check_name
-from ftweb.app.disk.path_list import ONLY, PART_OF_APP
-from ftweb.bridge.base.selection.rules import ALWAYS_UNLISTED, NOT_FOR_TABS, PYTEST_SETTINGS
-from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.bridge.pages.assets import find_runtime
 from ftweb.cli.builtin import built_in_apps
 
@@ -28,12 +25,6 @@ KEY: Final = b"ftweb new puts a random key here"
 
 NAME: Final = re.compile(r'(?P<before>init_server\(\s*)"[^"]*"')
 """Matches the server's name in an app's source."""
-
-LIST_HEADING: Final = f"""\
-# Phones get what is listed here, and nothing else. Add each file or folder that the app reads.
-# A line with * leaves out what looks like data, such as a database or an export of marks.
-{ONLY}
-"""
 
 TEST_SETTINGS: Final = """\
 [pytest]
@@ -68,8 +59,7 @@ def create_app(directory: Path, template: str = ORIGIN) -> None:
         ignore=shutil.ignore_patterns("__pycache__", "node_modules", ".*"),
         dirs_exist_ok=True,
     )
-    write_list_of_files(directory)
-    (directory / PYTEST_SETTINGS).write_text(TEST_SETTINGS, "utf-8", newline="\n")
+    (directory / "pytest.ini").write_text(TEST_SETTINGS, "utf-8", newline="\n")
     if template == "typescript":
         shutil.copytree(Path(__file__).with_name("typescript"), directory, dirs_exist_ok=True)
         shutil.copy(find_runtime() / "ftweb.tgz", directory / "web")
@@ -78,14 +68,3 @@ def create_app(directory: Path, template: str = ORIGIN) -> None:
     for module in directory.glob("*.py"):
         source = module.read_bytes().replace(KEY, secrets.token_hex().encode()).decode()
         module.write_bytes(NAME.sub(lambda found: found["before"] + ours, source, count=1).encode())
-
-
-def write_list_of_files(directory: Path) -> None:
-    """List what a fresh copy holds, so that what is put beside it later stays on the laptop."""
-    tops = {name.partition("/")[0] for name in list_folder(directory).files}
-    lines = {
-        f"{top}/*" if (directory / top).is_dir() else "*.py" if top.endswith(".py") else top
-        for top in tops - {NOT_FOR_TABS, *ALWAYS_UNLISTED}
-    }
-    text = LIST_HEADING + "".join(f"{line}\n" for line in sorted(lines | {"pages/*"}))
-    (directory / PART_OF_APP).write_text(text, "utf-8", newline="\n")

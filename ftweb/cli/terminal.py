@@ -1,4 +1,4 @@
-"""What differs between terminals: logs that may block, escape codes, and quoting."""
+"""What differs between terminals: logs that may block, questions, escape codes, and quoting."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Final, TextIO
+
+import click
 
 from ftweb.bridge.base.escapes import escape_controls
 from ftweb.cli.errors import is_debugging
@@ -48,6 +50,24 @@ def logs_in_background() -> Iterator[None]:
     finally:
         logging.getLogger().removeHandler(queueing)
         listener.stop()
+
+
+def confirm(question: str) -> bool:
+    """Ask a question whose default is no. Return False if there is nobody to ask."""
+    return sys.stdin is not None and sys.stdin.isatty() and click.confirm(question, err=True)
+
+
+def prints_to_journal() -> bool:
+    """Return whether output goes to systemd's journal, which other accounts may read.
+
+    systemd names that stream's device and inode, since a child may inherit only the variable.
+    """
+    for stream in (1, 2):
+        with contextlib.suppress(OSError):
+            status = os.fstat(stream)
+            if os.environ.get("JOURNAL_STREAM") == f"{status.st_dev}:{status.st_ino}":
+                return True
+    return False
 
 
 def has_colours(out: TextIO) -> bool:

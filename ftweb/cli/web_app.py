@@ -1,7 +1,8 @@
 """Turns ``module:app``, or a Django project's folder, and their options into a web app.
 
 The description is saved in the project's ``.ftweb`` (:mod:`ftweb.app.web_app`). From there on the
-project's folder is an app's directory like any other.
+project's folder is an app's directory like any other. A site's options outlast its restarts
+(:mod:`.remembered_options`).
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass, fields
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, Literal
 
 import click
 import msgspec
@@ -24,6 +25,8 @@ from ftweb.cli.builtin import find_app
 from ftweb.errors import AppLoadError
 
 _TARGET: Final = re.compile(r"([\w.-]+):([^\W\d][\w.]*(?:\(.*\))?)", re.DOTALL)
+
+_RECALLED: Final = " The site was last run with that file. Put it back, or name another."
 
 _OPTIONS: Final = (
     click.option(
@@ -47,7 +50,7 @@ _OPTIONS: Final = (
         metavar="NAME[=VALUE]",
         multiple=True,
         help="For MODULE:APP: an environment variable, by default with the value that it has here. "
-        "Whoever has the join code can read it.",
+        "Every device that may host can read it.",
     ),
     click.option(
         "--env-file", metavar="FILE", help="The same for all variables in a file such as .env."
@@ -76,17 +79,30 @@ class _Given:
     requirements: str | None = None
 
 
-def choose_app(given: Path | None, options: dict[str, Any], *, recalls: bool = False) -> Any:
+def choose_app(
+    given: Path | None,
+    options: dict[str, Any],
+    *,
+    use: Literal["run", "check", "data", "dev"] = "check",
+    name: str | None = None,
+    data: Path | None = None,
+) -> Any:
     """Return the directory of the app that a command names; None if ``given`` is.
 
     Args:
         options: the command's. Those of :func:`web_app_options` are taken out.
-        recalls: without such options, a web app has those that it was last given.
+        use: for ``run`` and ``check``, a web app gets its site's earlier options too. For work on
+            ``data`` without any options, it stays as it was last run. ``dev`` takes only what is
+            given.
+        name: with ``data``, the command's options that choose the site.
 
     Raises:
         click.UsageError: the options do not fit.
-        AppLoadError: there is no such app, or the description cannot be saved.
+        AppLoadError: there is no such app, an option is missing, or the description cannot be
+            saved.
+        UnclearDataError: for ``run``, if it is unclear whose options the app is to get.
     """
+    forgets = options.pop("forget_options", False)
     chosen = _Given(**{field.name: options.pop(field.name) for field in fields(_Given)})
     has_options = chosen != _Given()
     folder, target = (None, "") if given is None else _find_project(given)
@@ -96,11 +112,62 @@ def choose_app(given: Path | None, options: dict[str, Any], *, recalls: bool = F
                 "--database, --folder, --env, --env-file and --requirements are for MODULE:APP or "
                 "a Django project. An app.py for ftweb declares its own data."
             )
-        return None if folder is None else _choose_directory(folder, recalls=recalls)
-    saved = read_web_app(folder) if recalls and not has_options else None
-    if saved is None or target not in (saved.target, MANAGE):
-        _save(folder, _describe(folder, target, chosen))
+        if folder is None or (saved := _choose_saved(folder, recalls=use == "data")) is None:
+            return folder
+        target = saved.target
+    # Late, as below: these load the whole bridge.
+    from ftweb.bridge.data.label import read_label
+    from ftweb.cli import remembered_options, sites
+
+    saved, web_app = read_web_app(folder), _describe(folder, target, chosen)
+    # The folder may have been renamed. A refused start since then has saved the new name.
+    earlier = (one.name for one in (saved, *reversed(sites.read_sites(folder).values())) if one)
+    own_name = next((one for one in earlier if sites.has_site_named(folder, one)), web_app.name)
+    site = None if use == "dev" else data
+    if site is not None and (label := read_label(site)) is not None:
+        own_name = label.name
+    web_app = msgspec.structs.replace(web_app, name=own_name)
+    if site is None:
+        try:
+            site = sites.find_site(folder, name or web_app.name, is_named=name is not None)
+        except sites.UnclearDataError:
+            if use == "run":  # any other command that needs the data says so after its check
+                raise
+    before = None if site is None else sites.read_sites(folder).get(site.resolve())
+    if site is not None and saved is not None and before is None:
+        remembered_options.note_options_in_label(site, saved)
+    if use == "data" and not has_options and (last := before or saved) is not None:
+        web_app = last if target in (last.target, MANAGE) else _recall(folder, web_app, before)
+    elif use != "dev" and not forgets:
+        web_app = _recall(folder, web_app, before)
+        if use != "data" and site is not None:
+            remembered_options.refuse_missing_options(site, web_app)
+            if before is not None:
+                remembered_options.refuse_lost_variables(folder, web_app, before)
+    elif forgets and before is not None:
+        remembered_options.announce_forgotten(web_app, before)
+    save_web_app(folder, web_app)
     return folder
+
+
+def _recall(folder: Path, web_app: WebApp, before: WebApp | None) -> WebApp:
+    """Return a description with the options of the last start added, and say which those are."""
+    from ftweb.cli.remembered_options import announce_recalled, merge_options  # late, as above
+
+    if before is None:
+        return web_app
+    in_file = {}
+    if before.env_file and not web_app.env_file:
+        names = ", ".join(name for name in before.environment if name not in before.variables)
+        cost = f" With --forget-options the app would run without {names or 'it'}."
+        in_file = read_env_file(folder / before.env_file, advice=_RECALLED + cost)
+    merged = merge_options(web_app, before, in_file)
+    if merged.requirements and not (folder / merged.requirements).is_file():
+        raise click.UsageError(
+            f"--requirements: there is no file {folder / merged.requirements}.{_RECALLED}"
+        )
+    announce_recalled(merged, web_app)
+    return merged
 
 
 def _find_project(given: Path) -> tuple[Path, str]:
@@ -127,11 +194,11 @@ def _is_for_ftweb(folder: Path) -> bool:
     )
 
 
-def _choose_directory(folder: Path, *, recalls: bool) -> Path:
-    """Return a directory that was given without a target, although it may have had one before."""
+def _choose_saved(folder: Path, *, recalls: bool) -> WebApp | None:
+    """Return the web app that counts in a directory which was given without a target, if any."""
     saved = read_web_app(folder) if (folder / SAVED_WEB_APP).is_file() else None
     if saved is None or recalls:
-        return folder
+        return saved
     if not _is_for_ftweb(folder):
         raise AppLoadError(
             f"{folder.absolute()} has no app.py for ftweb. It was last run there as: ftweb run "
@@ -139,29 +206,27 @@ def _choose_directory(folder: Path, *, recalls: bool) -> Path:
             code="app_missing",
         )
     (folder / SAVED_WEB_APP).unlink()
-    return folder
+    return None
 
 
-def format_arguments(web_app: WebApp, folder: str = ".") -> str:
-    """Return the arguments that start a web app in its folder."""
+def format_arguments(web_app: WebApp, folder: Path = Path()) -> str:
+    """Return the arguments that start a web app, whose project is at the path ``folder``."""
     from ftweb.bridge.maintenance.check import quote_for_shell  # late: it loads the whole bridge
 
-    words = [] if web_app.target == MANAGE else [web_app.target]
-    for option, values in (
-        ("--database", web_app.databases),
-        ("--folder", web_app.folders),
-        ("--requirements", filter(None, [web_app.requirements])),
-    ):
-        words += (word for value in values for word in (option, value))
-    words += web_app.environment_options
-    return " ".join([*[folder] * (web_app.target == MANAGE), *map(quote_for_shell, words)])
+    words: list[str | Path] = [folder if web_app.target == MANAGE else web_app.target]
+    for option, value in web_app.list_options():
+        if option in ("--env-file", "--requirements"):
+            words += (option, folder / value)
+        else:
+            words += (option, web_app.variables[value] if option == "--env" else value)
+    return quote_for_shell(*words)
 
 
 def _describe(folder: Path, target: str, chosen: _Given) -> WebApp:
     from ftweb.bridge.access.trusted_origins import parse_trusted_origins  # late, as above
 
-    environment = _read_env_file(Path(chosen.env_file)) if chosen.env_file else {}
-    typed = ["--env-file", chosen.env_file] if chosen.env_file else []
+    environment = read_env_file(Path(chosen.env_file)) if chosen.env_file else {}
+    typed = ["--env-file", _locate_file(folder, chosen.env_file)] if chosen.env_file else []
     for variable in chosen.variables:
         typed += ("--env", variable)
         name, has_value, value = variable.partition("=")
@@ -178,7 +243,7 @@ def _describe(folder: Path, target: str, chosen: _Given) -> WebApp:
         target=target,
         databases=[_name_in(folder, path, "--database") for path in chosen.databases],
         folders=[_name_in(folder, path, "--folder") for path in chosen.folders],
-        environment=environment,
+        environment=dict(sorted(environment.items())),
         environment_options=typed,
         requirements=requirements and Path(os.path.relpath(requirements, folder)).as_posix(),
     )
@@ -192,7 +257,15 @@ def _name_in(folder: Path, path: str, option: str) -> str:
     return absolute.relative_to(root).as_posix()
 
 
-def _read_env_file(path: Path) -> dict[str, str]:
+def _locate_file(folder: Path, path: str) -> str:
+    """Return a file's path from the project's folder if it is inside, and else from the root."""
+    # The file itself may be a link that is to be followed anew each time.
+    root, absolute = folder.resolve(), Path(path).parent.resolve() / Path(path).name
+    return absolute.relative_to(root).as_posix() if root in absolute.parents else str(absolute)
+
+
+def read_env_file(path: Path, advice: str = "") -> dict[str, str]:
+    """Return the variables in a file, or raise ``click.UsageError`` with this further advice."""
     from io import StringIO
 
     from dotenv import dotenv_values  # late: few commands need it
@@ -202,11 +275,13 @@ def _read_env_file(path: Path) -> dict[str, str]:
     try:
         values = dotenv_values(stream=StringIO(read_text(path)))
     except OSError as error:
-        raise click.UsageError(f"--env-file: {path} cannot be read: {error.strerror}.") from None
+        message = f"--env-file: {path} cannot be read: {error.strerror}.{advice}"
+        raise click.UsageError(message) from None
     return {name: value for name, value in values.items() if value is not None}
 
 
-def _save(folder: Path, web_app: WebApp) -> None:
+def save_web_app(folder: Path, web_app: WebApp) -> None:
+    """Save the description by which a project is imported from now on."""
     from ftweb.bridge.base.private import write_private  # late: it loads the whole bridge
 
     path = folder / SAVED_WEB_APP

@@ -27,6 +27,7 @@ module                          concept
 :mod:`~ftweb.flyweb.route`      one of them, which takes a turn when it uses the state
 :mod:`~ftweb.flyweb.steps`      lets its tasks run only while the host is free
 :mod:`~ftweb.flyweb.reader`     WebSockets and the lifespan, beside a database
+:mod:`~ftweb.flyweb.diskless`   fails requests that write files, in an app without a database
 :mod:`~ftweb.flyweb.prepare`    what an app's import and start-up do to its database
 :mod:`~ftweb.flyweb.manage`     Django's commands, for ``ftweb database run``
 :mod:`~ftweb.flyweb.recorded`   what the log stores of a request and its response

@@ -4,36 +4,23 @@ Every node imports the app, so each has the same timers and threads. Their work 
 has waited here while another node hosted, since that one has done it. It cannot be left out: the
 loop that would schedule the next round is the app's own code, and an error would end that or make
 it retry. So overdue work gets a *dry run*. It sees the live data, its writes are undone, and it
-cannot reach other servers or start programs, which nobody could undo.
+cannot reach other servers or programs, which nobody could undo (:mod:`ftweb.native.outside`).
 """
 
 from __future__ import annotations
 
-import errno
-import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from functools import cache
-from typing import Any, Final
+from typing import Final
 
 from ftweb.app.api.transaction import ON_DEMAND
-
-REFUSED: Final = (
-    "This work was due while another machine hosted, so it is only a dry run here: its writes are "
-    "undone, and it cannot reach other servers or start programs"
-)
 
 ROUNDS: Final = 100
 ROUNDS_SECONDS: Final = 0.3
 """How many further rounds of a loop one dry run takes in, and for how long. Visitors wait."""
-
-_OUTSIDE_EVENTS: Final = frozenset(
-    {"socket.connect", "socket.sendto", "http.client.send", "smtplib.send"}
-    | {"subprocess.Popen", "os.system", "os.posix_spawn", "os.spawn"}
-)
 
 
 @dataclass(kw_only=True, slots=True)
@@ -79,7 +66,6 @@ def find_due_time() -> float:
 @contextmanager
 def run_dry(due_at: float, until: float) -> Iterator[None]:
     """Make a block inside a view a dry run."""
-    _watch_outside_calls()
     dry_run = DryRun(due_at=due_at, until=until)
     token = DRY_RUN.set(dry_run)
     try:
@@ -89,14 +75,3 @@ def run_dry(due_at: float, until: float) -> Iterator[None]:
         DRY_RUN.reset(token)
         if (provide := ON_DEMAND.get()) is not None and (turn := provide(True)) is not None:
             turn.undo()
-
-
-@cache
-def _watch_outside_calls() -> None:
-    """Add the audit hook, once. It cannot be removed, so apps without a dry run are spared it."""
-
-    def refuse(event: str, _: tuple[Any, ...]) -> None:
-        if event in _OUTSIDE_EVENTS and find_dry_run() is not None:
-            raise OSError(errno.ENETUNREACH, REFUSED)
-
-    sys.addaudithook(refuse)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import asyncio
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
 import msgspec
 
@@ -17,6 +17,17 @@ from ftweb.app.disk.image import DiskImage
 from ftweb.errors import AppLoadError
 from ftweb.flyweb.service import Lifespan
 from ftweb.flyweb.wsgi import as_asgi
+
+CLEAN_UP_SECONDS: Final = 1.0
+"""How long cancelled tasks are awaited. One may ignore its cancellation for good."""
+
+
+async def cancel_tasks(tasks: set[asyncio.Task[Any]]) -> None:
+    """Cancel an app's tasks, and wait for their last steps."""
+    for task in tasks:
+        task.cancel()
+    if tasks:
+        await asyncio.wait(tasks, timeout=CLEAN_UP_SECONDS)
 
 
 async def prepare_disk(server: Server, saved: DiskImage | None = None) -> DiskImage:
@@ -31,6 +42,7 @@ async def prepare_disk(server: Server, saved: DiskImage | None = None) -> DiskIm
     if (workspace := server.workspace) is None:
         return DiskImage()
     workspace.importing, lifespan = True, Lifespan()
+    earlier_tasks = asyncio.all_tasks()
     try:
         if server.web is not None:
             with working_in(server.directory):
@@ -43,7 +55,9 @@ async def prepare_disk(server: Server, saved: DiskImage | None = None) -> DiskIm
         return setup.capture_disk(workspace, saved or DiskImage())
     finally:
         workspace.importing = False
-        lifespan.abandon()
+        # Later, a relative path in these tasks would lead to the user's own files.
+        with working_in(server.directory):
+            await cancel_tasks(asyncio.all_tasks() - earlier_tasks)
 
 
 class DeclarationsJob(msgspec.Struct, frozen=True):

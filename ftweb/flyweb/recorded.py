@@ -13,7 +13,7 @@ import base64
 import hashlib
 from typing import Any, Final, Self
 
-from ftweb.app.api.transaction import Transaction
+from ftweb.app.api.transaction import Transaction, Undone
 from ftweb.app.state import payload
 from ftweb.errors import LimitError
 from ftweb.flyweb.exchange import ASGI, Message, Scope, Send
@@ -132,19 +132,19 @@ class Response:
             raise RuntimeError(f"Unexpected ASGI message '{message['type']}'.")
 
     def prepare_log_entry(
-        self, transaction: Transaction, request: Request | None, *, keyed: bool, atomic: bool
+        self, transaction: Transaction, request: Request | None, *, keyed: bool, undone: Undone
     ) -> Json:
         """Decide what the log stores of a transaction, and return the reply to log.
 
-        With ``atomic``, a status of 400 or more undoes the transaction. ``keyed`` says that the
+        ``undone`` is what a status of 400 or more drops of it. ``keyed`` says that the
         request has an idempotency key; only then is the response stored.
         """
         if not self.complete:
             self._set_text(500, "Internal Server Error")
         elif keyed and payload.size(self._as_json()) > HTTP_REPLY_BYTES:
             self._set_text(500, "The response is too large to be kept with its key.")
-        if self.status >= 400 and atomic:
-            transaction.undo()
+        if self.status >= 400:
+            transaction.undo(undone)
         transaction.request = None
         if request is None:
             return None

@@ -7,7 +7,7 @@ An ASGI middleware around the app. Rules:
   straight to the app, which can then read the state but not change it.
   With a database or a folder, every request is a route.
 - A response of 400 or more commits no change, message or job, as if a handler had raised an error.
-  That is not so in an app without atomic requests.
+  What it has committed to a database stays. An app may choose another rule for both.
 - With a key the log keeps the response, and the same visitor's next request with that key gets it
   again (:mod:`ftweb.flyweb.visitors`). If its body differs, the answer is 422.
 - A request that is replayed after a merge runs like a handler from its start, to keep its order.
@@ -23,14 +23,18 @@ import logging
 import re
 from collections.abc import Callable
 from contextlib import ExitStack
+from functools import partial
 from itertools import chain
 from typing import Any, Final
 
 from ftweb.app import Replied, Server, Source
+from ftweb.app.api.debug_pages import is_from_this_machine
 from ftweb.app.api.transaction import CURRENT
+from ftweb.app.disk.diskless import DisklessGuard
 from ftweb.app.host.provenance import HTTP_TOO_LARGE
 from ftweb.app.host.stamping import SET_ASIDE
 from ftweb.flyweb.cookies import add_companions, hide_foreign_cookies
+from ftweb.flyweb.diskless import run_without_disk
 from ftweb.flyweb.exchange import (
     WITHHELD,
     App,
@@ -52,7 +56,7 @@ from ftweb.flyweb.recorded import (
     scope_of,
 )
 from ftweb.flyweb.reply_migration import has_ownerless_reply
-from ftweb.flyweb.route import Route
+from ftweb.flyweb.route import Route, UncertainTurnError
 from ftweb.flyweb.submitter import KEYED_CLIENT, HostingEndedError, Submitter, TooManyKeysError
 from ftweb.flyweb.visitors import (
     VISITOR,
@@ -61,7 +65,7 @@ from ftweb.flyweb.visitors import (
     make_key_suffix,
     may_be_owner,
 )
-from ftweb.flyweb.wire import Withheld
+from ftweb.flyweb.wire import REPEAT_HEADER, Repeat, Withheld
 from ftweb.flyweb.wsgi import as_asgi
 from ftweb.limits import HANDLER_SECONDS, HTTP_WRITE_BYTES
 from ftweb.protocol.frames import RequestId
@@ -101,8 +105,11 @@ class Replicated:
         """Switch to this server's app."""
         self._server = server
         self._app = as_asgi(server.web, server.web_kind)
+        if isinstance(server.guard, DisklessGuard):
+            self._app = partial(run_without_disk, self._app, server.guard)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        repeat = _take_repeat_mark(scope)
         if scope["type"] == "lifespan":
             self._lifespan_state = scope["state"]
         elif self._server.has_disk:
@@ -124,7 +131,7 @@ class Replicated:
         receive = _replay_body(body, ended, receive)
         try:
             if not key:
-                await self._serve(scope, receive, send, request, None)
+                await self._serve(scope, receive, send, request, None, repeat=repeat)
             elif request is None:
                 await Response.plain(413, "With an Idempotency-Key that is too large.").send(send)
             else:
@@ -134,8 +141,8 @@ class Replicated:
                 await self._serve(scope, receive, send, request, name)
         except TooManyKeysError:
             await Response.plain(429, "Too many different keys; try again later.").send(send)
-        except HostingEndedError:
-            if key or not changing:
+        except HostingEndedError as error:
+            if key or not (changing or isinstance(error, UncertainTurnError)):
                 raise RetryOnAnotherHostError from None
             await Response.plain(503, HOST_CHANGED).send(send)
 
@@ -179,6 +186,8 @@ class Replicated:
         request: Request | None,
         key: str | None,
         app: App | None = None,
+        *,
+        repeat: Repeat | None = None,
     ) -> None:
         with ExitStack() as until_end, ExitStack() as until_commit:
             if key is not None:
@@ -195,7 +204,8 @@ class Replicated:
                 self._on_turn,
                 reads=key is None and scope["method"] not in CHANGING,
                 directory=self._server.directory,
-                atomic=self._server.atomic_requests,
+                undone=self._server.undone_at_failure,
+                repeat=repeat,
             )
             task, replied = None, self._submitter.known_reply(ticket)
             if replied is None:
@@ -206,8 +216,13 @@ class Replicated:
                 await _journal_repeat(replied, request, send)
             until_commit.close()
             if replied is not None:
-                await _respond(route, replied, request, send)
-            if task is not None and (replied is None or replied.error is None):
+                tells_cause = app is not None or is_from_this_machine(scope)
+                await _respond(route, replied, request, send, tells_cause=tells_cause)
+            if (
+                task is not None
+                and (replied is None or replied.error is None)
+                and not route.is_refused
+            ):
                 route.mark_answered()
                 await asyncio.wait([task])  # unlike the task, this can be cancelled at any time
                 task.result()
@@ -230,8 +245,9 @@ class Replicated:
         assert current is not None
         turn, keyed = current[1], source.client_id.startswith(KEYED_CLIENT)
         response, finished = await _run_again(self._app, request, self._lifespan_state)
+        undone = self._server.undone_at_failure if FAILED in request else "everything"
         reply: Any = response.prepare_log_entry(
-            turn, {**request, "client": None}, keyed=keyed, atomic=FAILED not in request
+            turn, {**request, "client": None}, keyed=keyed, undone=undone
         )
         if finished and has_effect(turn):
             return reply
@@ -255,8 +271,13 @@ async def _journal_repeat(replied: Replied, request: Request, send: Send) -> Non
         )
 
 
-async def _respond(route: Route, replied: Replied, request: Request | None, send: Send) -> None:
-    """Send the response, or the error, that a route's committed turn has produced."""
+async def _respond(
+    route: Route, replied: Replied, request: Request | None, send: Send, *, tells_cause: bool
+) -> None:
+    """Send the response, or the error, that a route's committed turn has produced.
+
+    An error's cause may name the app's files or quote its data, so it needs ``tells_cause``.
+    """
     response = route.response
     if (failure := replied.error) is not None:
         status, message = FAILURES.get(failure.ftweb_code, 500), failure.message
@@ -264,6 +285,8 @@ async def _respond(route: Route, replied: Replied, request: Request | None, send
         if failure.ftweb_code == "handler_timeout":
             status, message = 504, route.too_slow % route.name
         _log.error("%s failed: %s", route.name, message)
+        if not tells_cause and status != 409:  # a conflict tells the visitor what to do
+            message = "ftweb's terminal has the cause."
         response = Response.plain(status, f"{failure.code}: {message}")
     elif replied.payload is not None and request is not None:
         response = Response.from_reply(replied.payload, request)
@@ -322,6 +345,15 @@ def _replay_body(body: bytes, ended: bool, receive: Receive) -> Receive:
         return await receive()
 
     return first
+
+
+def _take_repeat_mark(scope: Scope) -> Repeat | None:
+    """Remove the bridge's mark of a repeated request from a scope, and return it."""
+    headers = scope.get("headers")
+    if not headers or headers[-1][0] != REPEAT_HEADER:
+        return None
+    scope["headers"] = headers[:-1]
+    return "resumed" if headers[-1][1] == b"resumed" else "unanswered"
 
 
 def _read_idempotency_key(scope: Scope) -> bytes:

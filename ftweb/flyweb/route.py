@@ -6,13 +6,15 @@
 - What it sends before its turn goes straight to the client. The rest waits for the commit.
 - Its last ``send`` returns when the client has the response. A change after that, by a background
   task, is a turn of its own, which ends when the task next waits.
-- Reading takes no turn after the response, nor with a large body, which may arrive slowly.
+- Reading takes no turn after the response, nor before the end of a large body, which may be slow.
 - The watchdog times each step, so it ends a route that blocks and never one that waits.
 - With a database or a folder, every request is a route, and has the files during each step. It
   takes a turn if it has written by the time it sends or waits: the host has been free until then.
   Without a turn, what it sends waits until all that it may have read is committed.
 - In an app without atomic requests, every request is a route too, called a *view*. It has
-  VIEW_SECONDS, and what it has committed stays whatever its status.
+  VIEW_SECONDS.
+- A *repeat* is a request that an earlier host was lost with. That one may have committed its
+  writes, so without a key a repeat may only read. If it writes, that is undone and it gets 503.
 """
 
 from __future__ import annotations
@@ -30,7 +32,7 @@ from ftweb.app import Replied
 from ftweb.app.api import hashing
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.server import HTTP_ROUTE, HTTP_VIEW
-from ftweb.app.api.transaction import ON_DEMAND, Transaction, Visit
+from ftweb.app.api.transaction import ON_DEMAND, Transaction, Undone, Visit
 from ftweb.app.disk.head import DiskHead
 from ftweb.app.disk.workspace import CALLER
 from ftweb.app.host.provenance import HTTP_CONTINUED
@@ -48,7 +50,7 @@ from ftweb.flyweb.exchange import (
 from ftweb.flyweb.recorded import FAILED, Request, Response, has_effect
 from ftweb.flyweb.steps import StepPermit, supervise
 from ftweb.flyweb.submitter import HostingEndedError, Submitter, Ticket
-from ftweb.flyweb.wire import Withheld
+from ftweb.flyweb.wire import Repeat, Withheld
 from ftweb.limits import HANDLER_SECONDS, HTTP_REPLY_BYTES, REPLAY_PIECE_CHARS, VIEW_SECONDS
 from ftweb.raft.types import Json
 
@@ -68,10 +70,11 @@ VIEW_TOO_SLOW: Final = (
 
 IN_OTHER_THREAD: Final = "A thread cannot change the state. Let the route do it with the result."
 
-UNDONE: Final = (
-    "%s has committed and then failed, so its commit is undone. If such commits must stay, as a "
-    "count of failed logins must, write server.database(…, atomic_requests=False)."
-)
+MAY_BE_DONE: Final = "The host has changed. This may have been done, so it was not done again."
+
+
+class UncertainTurnError(HostingEndedError):
+    """This node no longer hosts, and the next one may have the route's writes."""
 
 
 class Route:
@@ -83,12 +86,14 @@ class Route:
         reads: it is a route only because of the files. It reads the committed state, and the
             watchdog does not time it.
         directory: the working directory for its steps, if it has the files.
-        atomic: False if it is a view.
+        undone: what it loses if it fails. It is a view if that is nothing.
+        repeat: how far it had come at an earlier host, if it is a repeat without a key.
 
     Attributes:
         name: the method and the path.
         response: all of the response that has not been sent.
         started: a part of the response has been sent.
+        is_refused: it is a repeat that has tried to write.
         too_slow: the error text for a timeout, with a place for the name.
     """
 
@@ -102,16 +107,18 @@ class Route:
         *,
         reads: bool = False,
         directory: Path | None = None,
-        atomic: bool = True,
+        undone: Undone = "everything",
+        repeat: Repeat | None = None,
     ) -> None:
         self.name = f"{scope['method']} {scope['raw_path'].decode('latin-1')}"
         self.response = Response()
-        self.started = False
-        self.too_slow = TOO_SLOW if atomic else VIEW_TOO_SLOW
-        self._atomic = atomic
+        self.started = self._has_taken_turn = self.is_refused = False
+        self._undone, self._atomic, self._repeat = undone, undone != "nothing", repeat
+        self.too_slow = TOO_SLOW if self._atomic else VIEW_TOO_SLOW
         self._thread = get_ident()
         self._scope = scope
         self._request = request
+        self._has_body = request is not None
         self._submitter = submitter
         self._ticket = ticket
         self._on_turn = on_turn
@@ -153,6 +160,8 @@ class Route:
         except HostingEndedError:
             if self.started:
                 raise RuntimeError("The host has changed in the middle of a response.") from None
+            if self._has_taken_turn:
+                raise UncertainTurnError from None
             raise
 
     @property
@@ -194,14 +203,15 @@ class Route:
         if attempts is not None and attempts.wanted is not None:
             self._submitter.give_back(self._turn_id, hashing.HashWanted())
             raise hashing.HashWanted
+        if self._repeat is not None and has_effect(turn):
+            self._undo_repeat(turn)
+            return None
         request, response = self._request, self.response
         has_failed = not (response.complete and response.status < 400)
-        if has_failed and request and not self._atomic:
+        if has_failed and request and self._undone != "everything":
             request = {**request, FAILED: True}
-        elif has_failed and self._atomic and turn.disk is not None and turn.disk.finish():
-            turn.disk.workspace.warn_once(UNDONE % self.name)
         reply = response.prepare_log_entry(
-            turn, request, keyed=self._turn_has_key, atomic=self._atomic
+            turn, request, keyed=self._turn_has_key, undone=self._undone
         )
         if attempts is not None:
             attempts.is_last = True
@@ -217,6 +227,17 @@ class Route:
             if turn.request is None and self._submitter.is_provisional:
                 await self._send_to_journal(turn, request)
         return reply
+
+    def _undo_repeat(self, turn: Transaction) -> None:
+        """Undo a repeat's turn, and refuse the request unless an earlier host has confirmed it."""
+        turn.undo()
+        turn.request = None
+        if self._attempts is not None:
+            self._attempts.is_last = True
+        if self._answered.is_set():
+            _log.warning("A background task of %s was undone: an earlier host had it.", self.name)
+        elif self._repeat == "unanswered" or self.started:
+            self.response, self.is_refused = Response.plain(503, MAY_BE_DONE), True
 
     async def _send_to_journal(self, turn: Transaction, request: Request | None) -> None:
         """Give the bridge what a replay needs and the log lacks: the request, and its writes."""
@@ -313,7 +334,7 @@ class Route:
                 await app(self._scope, self._receive, self._send)
             self._review_disk()
         except Exception:
-            if not self._atomic:
+            if self._undone != "everything":
                 self._review_disk()
             if self._disk and self._turn and not self._answered.is_set():
                 self.response.complete = False  # a commit() after the response may have failed
@@ -329,7 +350,7 @@ class Route:
             return None
         if self._turn is not None:
             return self._turn if self._turn.running else None
-        if not writes and (self.response.complete or self._request is None or self._reads):
+        if not writes and (self.response.complete or not self._has_body or self._reads):
             return None
         if get_ident() != self._thread:
             if writes:
@@ -345,6 +366,7 @@ class Route:
         self._turn_has_key = ticket.keyed is not None
         try:
             self._turn_id, self._turn, reply = self._submitter.take_turn(ticket)
+            self._has_taken_turn = True
             self._on_turn(self)
             self._release_permits()  # its other tasks would wait in line behind their own turn
         except HostingEndedError as error:
@@ -370,6 +392,8 @@ class Route:
 
     async def _receive(self) -> Message:
         message = await self._client_receive()
+        if message["type"] == "http.request" and not message.get("more_body", False):
+            self._has_body = True
         if message["type"] == "http.disconnect" and (self.response.complete or self._ticket.keyed):
             # Frameworks cancel a route on this news. One with a key must go on, for a retry.
             await self._answered.wait()

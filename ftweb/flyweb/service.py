@@ -81,11 +81,6 @@ class Lifespan:
         self._events.put({"type": "lifespan.shutdown"})
         await self._stopped.wait()
 
-    def abandon(self) -> None:
-        """End it as a lost host would, without a shutdown."""
-        if self._task is not None:
-            self._task.cancel()
-
     async def _run(self, app: App) -> None:
         scope = {
             "type": "lifespan",
@@ -136,6 +131,8 @@ class Service:
         self._server = server
         self._sender: Sender | None = None
         """For the latest socket."""
+        self._leaders_seen: dict[str, tuple[float, str]] = {}
+        """When each leader that has not yet hosted was last seen, and the versions then."""
         self._other_host_seen = -math.inf, ""
         """When waiting work last saw another node host, and the app's versions then."""
         server.http_handler = self._handle
@@ -176,8 +173,11 @@ class Service:
             _log.exception("The timer for %s has failed.", name)
 
     def _note_other_host(self) -> None:
-        if self._submitter.has_other_host:
-            self._other_host_seen = time.monotonic(), self._submitter.app_versions
+        """Note who leads. That it has hosted may show only later, even after it is lost."""
+        if (leader := self._submitter.other_leader) is not None:
+            self._leaders_seen[leader] = time.monotonic(), self._submitter.app_versions
+        for node in [*filter(self._submitter.has_hosted, self._leaders_seen)]:
+            self._other_host_seen = max(self._other_host_seen, self._leaders_seen.pop(node))
 
     def _is_overdue(self, due_at: float) -> bool:
         """Return whether another node has hosted since then. One with older code does not count."""
@@ -198,6 +198,7 @@ class Service:
         self._note_other_host()
 
         def call() -> None:
+            self._note_other_host()  # by now the last host's entries are all applied
             until = self._other_host_seen[0]
             with run_dry(due_at, until) if self._is_overdue(due_at) else contextlib.nullcontext():
                 function()

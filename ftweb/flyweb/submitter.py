@@ -75,14 +75,17 @@ class Submitter:
         return self._replica.status.hosting
 
     @property
-    def has_other_host(self) -> bool:
-        """Whether this node follows another that has run a view, a timer or a thread's turn.
+    def other_leader(self) -> str | None:
+        """The node that this one follows, if any."""
+        leader = self._replica.status.leader_id
+        return None if leader == self._replica.node_id else leader
+
+    def has_hosted(self, node: str) -> bool:
+        """Return whether a node has run a view, a timer or a thread's turn.
 
         Its session shows that. Leading alone does not, since a bridge leads until a host is ready.
         """
-        if (leader := self._replica.status.leader_id) in (None, self._replica.node_id):
-            return False
-        return self._replica.machine.session_of(f"{HTTP_CLIENT}{leader}") is not None
+        return self._replica.machine.session_of(f"{HTTP_CLIENT}{node}") is not None
 
     @property
     def app_versions(self) -> str:
@@ -180,7 +183,7 @@ class Submitter:
             await self._open(client_id)
         await self._open(self._shared)
         if (current := f"{HTTP_CLIENT}{self._replica.node_id}") != self._shared:
-            await self._open(current)  # the node was renamed, and has_other_host looks for this
+            await self._open(current)  # the node was renamed, and has_hosted looks for this
         return Ticket(epoch=status.epoch, term=status.term, keyed=client_id)
 
     def known_reply(self, ticket: Ticket) -> Replied | None:

@@ -73,6 +73,12 @@ class Kind(IntEnum):
 
 type Headers = list[tuple[bytes, bytes]]
 
+type Repeat = Literal["unanswered", "resumed"]
+"""How far a request had come when its host was lost. ``resumed``: its response had begun."""
+
+REPEAT_HEADER: Final = b"ftweb-repeat"
+"""A bridge adds this as a request's last header, with a :type:`Repeat`. Clients cannot send it."""
+
 
 class HttpHello(msgspec.Struct, frozen=True, kw_only=True):
     """The tab's first message, as JSON text. It names and authenticates the node."""

@@ -13,9 +13,12 @@ import io
 import sys
 import time
 from collections.abc import Callable, Iterable
+from functools import partial
 from typing import Any, Final
 from urllib.parse import unquote_to_bytes
 
+from ftweb.app.api.debug_pages import restrict_debug_pages
+from ftweb.app.api.django_hosts import allow_site_hosts
 from ftweb.flyweb.exchange import App, Message, Receive, Scope, Send
 from ftweb.flyweb.recorded import Response
 from ftweb.limits import HTTP_WSGI_BYTES
@@ -46,11 +49,9 @@ def kind_of(app: Any) -> str | None:
 
 
 def as_asgi(app: Any, kind: str | None = None) -> App:
-    """Adapt a WSGI application. Return any other as it is."""
-    if (kind or kind_of(app)) == "wsgi":
-        return lambda scope, receive, send: serve(app, scope, receive, send)
-    asgi: App = app
-    return asgi
+    """Return the ASGI application through which a host calls a WSGI or ASGI application."""
+    is_wsgi = (kind or kind_of(app)) == "wsgi"
+    return restrict_debug_pages(allow_site_hosts(partial(serve, app) if is_wsgi else app))
 
 
 def replace_adapters() -> None:

@@ -19,6 +19,8 @@ In the child:
 - ``host``: its entry point
 - ``lending``: lets the app's threads use its databases and folders
 - ``pauses``: where a thread's dry run ends
+- ``outside``: what a dry run cannot reach
+- ``machine_files``: refuses data on the rest of the machine's disk
 - ``connections``: SQLite connections that take part in that, and keep their journal
 - ``journal``: which pages a commit has changed
 - ``writes``: which files have changed

@@ -35,7 +35,7 @@ import msgspec
 
 from ftweb.app import Server, load_app
 from ftweb.app.api import threadless
-from ftweb.app.api.loader import follows_gunicorn, uses_disk
+from ftweb.app.api.loader import follows_gunicorn, uses_disk, watch_writes
 from ftweb.app.disk import held_threads
 from ftweb.app.disk.workspace import CALLER
 from ftweb.app.web_app import read_web_app
@@ -51,6 +51,8 @@ from ftweb.native.activity import ActivityFile
 from ftweb.native.folder import HostFolder
 from ftweb.native.lending import Lender
 from ftweb.native.link import HostHello, HostLink, HostOrders, MessageKind, encode
+from ftweb.native.machine_files import MachineFileGuard
+from ftweb.native.outside import shut_out_dry_runs
 from ftweb.native.writes import WriteTracker
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
@@ -76,11 +78,14 @@ def main() -> None:
     # A request that has the files may need a thread, while many others wait for them in theirs.
     loop.set_default_executor(ThreadPoolExecutor(HTTP_STREAMS))
     lender = Lender(loop, joins_any_view=follows_gunicorn(folder.app))
+    shut_out_dry_runs(lender.is_dry, ("127.0.0.1", orders.port))
+    guard = MachineFileGuard(folder, is_web_app=read_web_app(folder.app) is not None)
     try:
         server = _import_app(folder.app, loop, lender)
     except AppLoadError as error:
         print(error.message, file=sys.stderr)  # noqa: T201
         os._exit(1)
+    guard.is_importing = False
     gc.freeze()  # or each full collection would walk through all of a framework
     loop.run_until_complete(_Host(orders, folder).run(server, lender))
 
@@ -109,8 +114,9 @@ def _import_app(folder: Path, loop: asyncio.AbstractEventLoop, lender: Lender) -
         connections.install(lender, tracker)
     server = load_app(folder, in_tab=True)
     server.directory = None  # it is the working directory for good
-    if server.has_disk and server.workspace is not None:
-        tracker.watch(server.workspace)
+    assert server.workspace is not None
+    watch_writes(server, tracker.watch(server.workspace))
+    if server.has_disk:
         lender.manage(server.workspace)
     threading.excepthook = partial(_restart_if_cut_off, threading.excepthook)
     held_threads.release_threads()

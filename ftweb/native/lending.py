@@ -101,6 +101,8 @@ class _ThreadState(threading.local):
     """While a job runs: the context in which it was submitted."""
     due_at: float | None = None
     """Since when its next loan counts as due, if not from when it asks."""
+    is_handed_on = False
+    """Its work comes from a dry run, and it has not paused since."""
 
 
 class Lender(Sharing):
@@ -267,9 +269,15 @@ class Lender(Sharing):
         with self.lock:
             self._borrow().lasts_for_job = True
 
-    def set_due_time(self, due_at: float | None) -> None:
-        """Have this thread's next loan count as due since then."""
-        self._own.due_at = due_at
+    def take_on_work(self, giver: DryRun | None) -> None:
+        """Note that this thread begins some work, which is overdue if it comes from a dry run."""
+        self._own.is_handed_on = giver is not None
+        if giver is not None:
+            self._own.due_at = giver.due_at
+
+    def is_dry(self) -> bool:
+        """Return whether the calling code is part of a dry run, or works for one."""
+        return self._own.is_handed_on or find_dry_run() is not None
 
     def find_own_dry_run(self) -> DryRun | None:
         """Return the dry run for which this thread has the files, if any."""
@@ -278,7 +286,8 @@ class Lender(Sharing):
 
     def is_overdue(self) -> bool:
         """Return whether this thread's work may be overdue, so that a pause matters."""
-        return self._own.due_at is not None or self.find_own_dry_run() is not None
+        own = self._own
+        return own.is_handed_on or own.due_at is not None or self.find_own_dry_run() is not None
 
     def skip_pause(self, seconds: float) -> bool:
         """Return whether this thread's dry run goes on at once, in place of a pause."""
@@ -286,7 +295,7 @@ class Lender(Sharing):
 
     def note_pause(self) -> None:
         """Take what this thread does next for new work, unless it pauses inside a transaction."""
-        self._own.due_at = None
+        self._own.due_at, self._own.is_handed_on = None, False
         if self.find_own_dry_run() is not None:
             with self.lock:
                 if (loan := self._own.loan) is not None and not _holds_transaction(loan):
@@ -294,6 +303,7 @@ class Lender(Sharing):
 
     def end_dry_run(self) -> None:
         """Return the files, if this thread has them for a dry run."""
+        self._own.is_handed_on = False
         with self.lock:
             if (loan := self._own.loan) is not None and self.find_own_dry_run() is not None:
                 for connection in loan.connections:

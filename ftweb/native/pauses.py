@@ -3,7 +3,7 @@
 A worker does a round of work and then *pauses*: it sleeps, or waits for an event, a queue or its
 event loop. That ends the dry run, unless the pause would have been over while the other node
 hosted. So does an item from a queue that is not overdue itself. A worker that fails in its dry run
-is started again.
+is started again. A new thread or a queued item that comes from a dry run is overdue too.
 """
 
 from __future__ import annotations
@@ -16,18 +16,23 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable
+from contextlib import nullcontext
 from functools import partial, update_wrapper
 from typing import Any, Final
 
 from ftweb.app.disk import held_threads
-from ftweb.flyweb.dry_runs import find_dry_run, find_due_time
+from ftweb.flyweb.dry_runs import DryRun, find_dry_run, find_due_time
 from ftweb.native.lending import Lender
 
 _log = logging.getLogger(__name__)
 
 _DUE_TIMES: Final = "ftweb_due_times"
+_DRY_ITEMS: Final = "ftweb_dry_items"
+_HAS_DRY_ITEM: Final = "ftweb_has_dry_item"
 _ITEMS: Final = 1024
 """For how many of its latest items a queue remembers when they were due."""
+
+_DRY_ITEMS_LOCK: Final = threading.Lock()
 
 _TARGET: Final = ("_target", "_args", "_kwargs")
 """What ``Thread.run`` deletes when it ends."""
@@ -74,6 +79,8 @@ def _watch_items(kind: Any, lender: Lender) -> None:
 
     def put_item(self: Any, item: Any, block: bool = True, timeout: float | None = None) -> None:
         vars(self).setdefault(_DUE_TIMES, deque(maxlen=_ITEMS)).append(find_due_time())
+        if (dry_run := find_dry_run()) is not None:
+            vars(self).setdefault(_DRY_ITEMS, []).append((item, dry_run))
         put(self, item, block, timeout)
 
     def get_item(self: Any, block: bool = True, timeout: float | None = None) -> Any:
@@ -83,9 +90,19 @@ def _watch_items(kind: Any, lender: Lender) -> None:
             is_new = dry_run and 0 < waiting <= len(times) and times[-waiting] > dry_run.until
             if is_new or (block and not waiting):
                 lender.note_pause()
-        return get(self, block, timeout)
+        item = get(self, block, timeout)
+        lender.take_on_work(giver := _pop_giver(vars(self).get(_DRY_ITEMS, []), item))
+        vars(threading.current_thread())[_HAS_DRY_ITEM] = giver is not None
+        return item
 
     kind.put, kind.get = update_wrapper(put_item, put), update_wrapper(get_item, get)
+
+
+def _pop_giver(dry_items: list[tuple[Any, DryRun]], item: Any) -> DryRun | None:
+    """Return the dry run that has queued an item, if any, and forget it."""
+    with _DRY_ITEMS_LOCK if dry_items else nullcontext():
+        places = (place for place, (queued, _) in enumerate(dry_items) if queued is item)
+        return None if (place := next(places, None)) is None else dry_items.pop(place)[1]
 
 
 class _WatchedSleep:
@@ -115,14 +132,15 @@ def _prepare_thread(lender: Lender, thread: threading.Thread) -> None:
 
     def run_until_done() -> None:
         vars(thread).pop("run", None)  # it would keep the target alive
-        lender.set_due_time(None if inherited is None else inherited.due_at)
+        lender.take_on_work(inherited)
         while True:
             try:
                 return run()
             except Exception as error:
-                if (dry_run := lender.find_own_dry_run()) is None:
+                dry_run = lender.find_own_dry_run()
+                if dry_run is None and not (lender.is_dry() and vars(thread).get(_HAS_DRY_ITEM)):
                     raise
-                if dry_run.has_started_timer and isinstance(thread, threading.Timer):
+                if dry_run and dry_run.has_started_timer and isinstance(thread, threading.Timer):
                     raise  # the chain goes on, and must not become two
                 lender.end_dry_run()
                 _log.warning("The thread %s starts again after an error: %s", thread.name, error)

@@ -18,6 +18,7 @@ import sys
 import threading
 import weakref
 from collections import Counter
+from collections.abc import Callable
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
@@ -57,11 +58,12 @@ class WriteTracker:
         if not self._has_proc:
             _hear_of_maps()
 
-    def watch(self, workspace: Workspace) -> None:
-        """Begin to report to a workspace, whose app has been imported."""
+    def watch(self, workspace: Workspace) -> Callable[[], list[Write]]:
+        """Watch a workspace whose app has been imported, and return its ``take_writes``."""
         self._notifications = _Notifications(f"{workspace.root}/", tuple(workspace.folders))
         self._scanner = Scanner(workspace.root, on_folder=self._notifications.watch)
-        self._workspace, workspace.take_writes = workspace, self._take_writes
+        self._workspace = workspace
+        return self._take_writes
 
     def note_commit(self, name: str) -> None:
         """Record the pages that a connection with a lasting journal may just have committed."""

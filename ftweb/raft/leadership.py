@@ -225,6 +225,7 @@ class Leadership:
             caught_up=frozenset(caught_up | {state.node_id}),
             alive=frozenset(node for node in members if replication.is_answering(node)),
             settings=state.settings,
+            site_machines=presence.site_machines,
         )
         new = self._next_configuration(situation)
         if new is None:

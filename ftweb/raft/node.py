@@ -12,6 +12,7 @@ import math
 from collections.abc import Callable, Sequence
 
 from ftweb.errors import FrameError, NotLeaderError
+from ftweb.limits import SITE_VOTERS
 from ftweb.raft import configuration as configurations
 from ftweb.raft.election import Election
 from ftweb.raft.follower import Follower
@@ -204,9 +205,16 @@ class Node(NodeView):
         self._election = Election(self._state, self._presence.lost_at)
         self.membership = Membership(self._state, self._election)
 
-    def peers(self, infos: Sequence[PeerInfo], now: Milliseconds) -> None:
-        """Update the directory of reachable nodes, which includes this one."""
+    def peers(
+        self, infos: Sequence[PeerInfo], now: Milliseconds, *, site_machines: int = SITE_VOTERS
+    ) -> None:
+        """Update the directory of reachable nodes, which includes this one.
+
+        Args:
+            site_machines: how many durable nodes make a site (:mod:`ftweb.raft.site`).
+        """
         self._enter(now)
+        self._presence.site_machines = site_machines
         self._presence.update(infos, self._state.now)
         if self._leadership is not None:
             self._leadership.rest.end()

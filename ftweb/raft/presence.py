@@ -20,6 +20,7 @@ from collections.abc import Set as AbstractSet
 
 from msgspec.structs import replace
 
+from ftweb.limits import SITE_VOTERS
 from ftweb.raft.settings import Settings
 from ftweb.raft.slow_hosts import SlowHosts
 from ftweb.raft.types import Milliseconds, NodeId, NodeKind, PeerInfo
@@ -64,6 +65,8 @@ class PeerPresence:
         self.infos: dict[NodeId, PeerInfo] = {}
         """The directory, without the nodes since reported lost."""
         self.tabs: set[NodeId] = set()
+        self.site_machines = SITE_VOTERS
+        """How many durable nodes make a site (:mod:`ftweb.raft.site`)."""
         self.known = False
         """Whether any directory has arrived."""
         self.lost_at: dict[NodeId, Milliseconds] = {}

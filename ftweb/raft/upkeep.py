@@ -34,7 +34,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 
-from ftweb.limits import SITE_MACHINES
+from ftweb.limits import SITE_VOTERS
 from ftweb.raft import quorum, site
 from ftweb.raft.presence import PRESENTER, REMOTE_HIDDEN, rank_class
 from ftweb.raft.settings import Settings
@@ -65,6 +65,8 @@ class Situation(Record, frozen=True, kw_only=True):
     alive: AbstractSet[NodeId]
     """Members that answer, the leader included."""
     settings: Settings
+    site_machines: int = SITE_VOTERS
+    """How many durable nodes make a site."""
 
 
 def next_configuration(situation: Situation) -> Configuration | None:
@@ -80,7 +82,7 @@ def next_configuration(situation: Situation) -> Configuration | None:
         learners=learners,
         successors=_successors(situation, set(voters + learners)),
         first_host=old.first_host or _first_host(situation, members),
-        site=site.is_site(old, voters, situation.infos),
+        site=site.is_site(old, voters, situation.infos, fewest=situation.site_machines),
     )
     same_members = set(new.voters) == set(old.voters) and set(new.learners) == set(old.learners)
     if same_members and (new.first_host, new.site) == (old.first_host, old.site):
@@ -144,9 +146,11 @@ def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeI
     dead = [node for node in voters if node in situation.dead and node != situation.leader]
     are_known = all(node in situation.infos or node in dead for node in voters)
     machines = _list_machines(situation, members)
-    if situation.configuration.site or len(machines) >= SITE_MACHINES:
+    if situation.configuration.site or len(machines) >= situation.site_machines:
         most = situation.settings.max_voters
-        chosen = site.choose_site_voters(voters, machines, situation.alive, most=most)
+        chosen = site.choose_site_voters(
+            situation.configuration, machines, situation.alive, most=most
+        )
         leader = situation.infos.get(situation.leader)
         return chosen if are_known and not (leader and leader.wants_lead) else voters
     adds: list[NodeId] = []

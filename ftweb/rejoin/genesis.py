@@ -35,7 +35,7 @@ from ftweb.app.machine.machine import make_sent_effects
 from ftweb.app.state.private import Places
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
-from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS, SITE_MACHINES
+from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId, Snapshot
 from ftweb.raft.configuration import from_data, to_data
@@ -147,7 +147,7 @@ def _carry_over(
     return msgspec.structs.replace(
         first,
         first_host=before[-1].first_host if before and not is_dead else "",
-        site=is_site(saved) and len(machine.lineage.bridges) >= SITE_MACHINES,
+        site=is_site(saved) and len(machine.lineage.bridges) >= machine.site_machines,
     )
 
 

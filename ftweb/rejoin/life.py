@@ -40,6 +40,8 @@ Of several linked bridges only one begins, and the others join it.
 A site's bridge (:mod:`ftweb.raft.site`) waits for its majority however long that takes. It begins
 an epoch only on a presenter's word, to overrule a leader, or for a bridge that a presenter has let
 go on and that now wants to join it. It follows no tab, and a join that fails leaves it as it was.
+A bridge that was stopped before its group had become a site waits in the same way, until most of
+those bridges are linked. The one with the longest log then begins an epoch.
 """
 
 from __future__ import annotations
@@ -66,7 +68,6 @@ from ftweb.limits import (
     LISTEN_SECONDS,
     QUORUM_LOSS_SECONDS,
     SETTLE_SECONDS,
-    SITE_MACHINES,
 )
 from ftweb.protocol import frames
 from ftweb.rejoin import resignation
@@ -241,6 +242,7 @@ class EpochLife:
         self._loop = loop
         self._continues = continues
         self._is_newcomer = startup.is_newcomer
+        self._founders = startup.founders
         self.replay = Replay(self._storage.durable, replica, verifier, startup.keeper)
         self._keeper = startup.keeper
         self._history = ReplicaHistory(replica, bridge)
@@ -294,10 +296,18 @@ class EpochLife:
         return self._replica.node.configuration.site and not self._continues
 
     @property
+    def machines(self) -> int:
+        """Of how many machines this bridge needs a majority; 0 if it is not a site's."""
+        if self.is_site:
+            return len(self._replica.node.configuration.voters)
+        return len(self._founders) if self._awaits_founders else 0
+
+    @property
     def is_durable(self) -> bool:
         """Whether this bridge can be a site's voter."""
         # After a restart the log is not applied yet, so the list of bridges may be an old one.
-        are_enough = len(self._replica.machine.lineage.bridges) >= SITE_MACHINES
+        machine = self._replica.machine
+        are_enough = len(machine.lineage.bridges) >= machine.site_machines
         are_enough |= self.is_site and isinstance(self.phase, Listening)
         return are_enough and self.saves and not self._continues
 
@@ -307,12 +317,18 @@ class EpochLife:
         epoch, histories = self._replica.epoch, self._bridge_histories()
         is_behind_others = any(one.quorum and epoch in (0, one.epoch) for one in histories)
         is_waiting = not self._relay.reach.has_quorum()
-        return is_waiting and (is_behind_others or isinstance(self.phase, Joining))
+        is_meeting = isinstance(self.phase, Joining) or self._have_founders_met()
+        return is_waiting and (is_behind_others or is_meeting)
 
     @property
     def cannot_upgrade(self) -> bool:
         """Whether this bridge has given up bringing the data to its version of the app."""
         return self._records.has_failed_upgrade()
+
+    @property
+    def lacks_upgrade(self) -> bool:
+        """Whether the data has yet to be brought to this bridge's version of the app."""
+        return self.cannot_upgrade or self._records.is_outdated(self._replica.machine)
 
     @property
     def replaying(self) -> bool:
@@ -492,7 +508,8 @@ class EpochLife:
     def _must_upgrade(self) -> bool:
         """Whether to begin an epoch with upgraded data. A site is upgraded in its log instead."""
         machine = self._replica.machine
-        return bool(machine.guid) and not self.is_site and self._records.is_outdated(machine)
+        is_free = not (self.is_site or self._awaits_founders)
+        return bool(machine.guid) and is_free and self._records.is_outdated(machine)
 
     def _set_phase(self, phase: Phase) -> None:
         """Set the phase, and tell the relay and the other bridges what follows from it."""
@@ -560,7 +577,16 @@ class EpochLife:
 
     @property
     def _waits_for_good(self) -> bool:
-        return self.is_site or self._is_newcomer
+        return self.is_site or self._is_newcomer or self._awaits_founders
+
+    @property
+    def _awaits_founders(self) -> bool:
+        return bool(self._founders) and isinstance(self.phase, Listening) and not self.is_site
+
+    def _have_founders_met(self) -> bool:
+        """Whether this bridge has waited for most of a site's founders, and they are linked."""
+        linked = {self._bridge, *(one.bridge for one in self._bridge_histories() if one.epoch)}
+        return self._awaits_founders and 2 * len(linked & self._founders) > len(self._founders)
 
     def _gather_resignations(
         self, mine: Summary, others: list[Summary]
@@ -603,8 +629,8 @@ class EpochLife:
         if self._waits_for_good and mine.epoch != self._forced_epoch:
             since = phase.since if isinstance(phase, Listening | NoQuorum) else now
             is_due = now - since >= QUORUM_LOSS_SECONDS and not reach.has_quorum()
-            awaited = is_due and is_awaited(mine, self._bridge_histories())
-            return awaited and self._should_begin_epoch(mine, others)
+            is_wanted = is_awaited(mine, self._bridge_histories()) or self._have_founders_met()
+            return is_due and is_wanted and self._should_begin_epoch(mine, others)
         if isinstance(phase, Listening):
             waits_longer = reach.tabs_reach_majority() or is_behind(mine, self._bridge_histories())
             patience = LISTEN_LONGER_SECONDS if waits_longer else LISTEN_SECONDS

@@ -11,6 +11,9 @@ acknowledged meanwhile, so a new epoch would compete with theirs.
 4. A bridge that was stopped before it had caught up for the first time has only a part of the data.
    If its app waits, it listens until it has the rest.
 5. A site's bridge listens too, but as the same node, with its vote (:mod:`ftweb.raft.site`).
+6. Bridges that are enough for a site, but were stopped before they became one, are its *founders*.
+   Hosts may have voted among them, so none knows whether it has every confirmed row. Each listens
+   as a new node until it has met most of them.
 """
 
 from __future__ import annotations
@@ -21,9 +24,16 @@ from typing import Protocol
 
 from ftweb.app import Machine
 from ftweb.app.machine.lineage import OpenEpoch
+from ftweb.limits import SITE_MACHINES
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import HardState, NodeId
-from ftweb.rejoin.genesis import is_site, last_configurations, list_configurations, open_epoch_of
+from ftweb.rejoin.genesis import (
+    apply_log,
+    is_site,
+    last_configurations,
+    list_configurations,
+    open_epoch_of,
+)
 from ftweb.rejoin.set_aside import Keeper
 from ftweb.replica.storage import Durable, Saved, SwitchableStorage
 
@@ -90,6 +100,8 @@ class Startup:
     """The bridge first looks for a group that went on without it."""
     is_newcomer: bool = False
     """It has never been a member, so it must not begin an epoch by itself."""
+    founders: frozenset[str] = frozenset()
+    """The bridges of which it must meet a majority before it begins an epoch by itself."""
     before: OpenEpoch | None
     """Where the saved log ended; None if nothing was saved."""
 
@@ -109,7 +121,11 @@ def prepare_startup(
     saved = storage.load()
     has_site = saved is not None and is_site(saved) and not continues
     is_newcomer = saved is not None and not (continues or has_app) and _is_partial(saved, records)
-    listens = has_site or is_newcomer or (saved is not None and may_have_continued(saved))
+    founders = frozenset[str]()
+    if saved is not None and not (continues or has_site or is_newcomer):
+        founders = find_founders(apply_log(saved, Machine()))
+    listens = has_site or is_newcomer or bool(founders)
+    listens |= saved is not None and may_have_continued(saved)
     if saved is not None and has_site:
         node_id = resume_node(storage, saved, records)
     elif saved is not None and listens:
@@ -127,16 +143,28 @@ def prepare_startup(
         keeper=keeper,
         listens=listens,
         is_newcomer=is_newcomer,
+        founders=founders,
         before=open_epoch_of(saved) if saved else None,
     )
+
+
+def find_founders(machine: Machine) -> frozenset[str]:
+    """Return the bridges that share a database or a folder, if they are enough for a site.
+
+    Those that this history has already gone on without do not count.
+    """
+    bridges = frozenset(machine.lineage.bridges).difference(machine.lineage.unheard)
+    is_shared = machine.disk.prepared_for and len(bridges) >= SITE_MACHINES
+    return bridges if is_shared else frozenset()
 
 
 def resume_node(storage: Durable, saved: Saved, records: Records) -> NodeId:
     """Return the node id with which a site's bridge goes on from its saved replica.
 
-    That is a new one if the replica is not its own, as after a restore onto an empty disk.
+    That is a new one if the replica is not its own, as after a restore onto an empty disk, or is
+    not yet a site's.
     """
-    if (node_id := records.find_own_member(saved)) is None:
+    if not is_site(saved) or (node_id := records.find_own_member(saved)) is None:
         return _make_new_node(storage, saved, records)
     records.reuse_node_id(node_id)
     return node_id

@@ -331,11 +331,11 @@ class BridgeRelay(Relay, LinkListener):
 
         A site's data names its bundle. A state alone is protected by its version number, except
         from a first machine that has yet to upgrade it. Outside a site, a first machine's code
-        always counts: its owner may have gone back to it.
+        counts once a disk has been migrated for it: its owner may have gone back to it.
         """
         info, machine = self.info, self._replica.machine
         if info.has_app and not self.life.is_site:
-            return False
+            return bool(machine.disk.prepared_for) and self.life.lacks_upgrade
         if info.bundle in machine.disk.prepared_for.split():
             return machine.has_outgrown(info.bundle)
         is_bound = self.life.is_site and (info.has_app or machine.disk.prepared_for)

@@ -99,11 +99,15 @@ class Trust:
 
     def admits(self, connection: RelayConnection) -> bool:
         """Whether this client may run a node."""
-        if connection.out or (connection.device_id in self.barred and not connection.presenter):
+        if connection.out:
             return False
-        if not self.is_restricted or connection.presenter:
-            return True
-        return self._is_let_in(connection.device_id)
+        return connection.presenter or self.admits_device(connection.device_id)
+
+    def admits_device(self, device_id: str) -> bool:
+        """Whether a device that is no presenter's may run a node."""
+        if device_id in self.barred:
+            return False
+        return not self.is_restricted or self._is_let_in(device_id)
 
     def admits_elsewhere(self, node: NodeInfo) -> bool:
         """Whether a node at another bridge may stay while hosting is restricted."""

@@ -374,7 +374,8 @@ class Replica:
                 _log.warning("A %s frame is not for a node; dropped.", type(frame).__name__)
 
     def _tell_peers(self) -> None:
-        self.node.peers(self._neighbours.peers(self.machine.lineage), self.clock.monotonic())
+        peers, machines = self._neighbours.peers(self.machine.lineage), self.machine.site_machines
+        self.node.peers(peers, self.clock.monotonic(), site_machines=machines)
 
     def _propose_clock(self) -> bool:
         """Host only: correct the shared clock by the laptop's. True if it proposed an entry."""

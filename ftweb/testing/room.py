@@ -319,9 +319,7 @@ class Room:
 
         A server that was given as an object is not reimported, and keeps its module's variables.
         """
-        if self._routes is not None:
-            self._await(self._routes.close())
-            self._routes = None
+        self._routes = None
         snapshot = self._machine.snapshot()
         self._machine = Machine()
         self._machine.restore(snapshot)

@@ -18,7 +18,6 @@ import httpx
 from msgspec.structs import replace
 
 from ftweb.app import Effect, Host, Machine, Server, commands
-from ftweb.app.api.folder import working_in
 from ftweb.app.api.server import HTTP_VIEW
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.host.calls import CallError
@@ -53,7 +52,6 @@ class Routes:
     def __init__(
         self, server: Server, host: Host, machine: Machine, apply: Apply, watch: Stopwatch
     ) -> None:
-        self._server = server
         self._alone = _Alone(host, machine, apply, watch)
         self._lifespan = Lifespan()
         self._replicated = replicated = Replicated(server, self._alone.submitter)
@@ -70,16 +68,15 @@ class Routes:
         """Run a request to its end, with its background tasks."""
         transport = httpx.ASGITransport(self._serve, raise_app_exceptions=False)
         self._alone.late = late = asyncio.get_running_loop().create_future()
-        with working_in(self._server.directory):
-            await self._lifespan.start(self._app)
-            if self._lifespan.failed:
-                raise AppLoadError(f"The app's start-up has failed: {self._lifespan.cause}")
-            task = asyncio.create_task(transport.handle_async_request(request))
-            seconds = request.extensions["timeout"]["read"]
-            await asyncio.wait([task, late], timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
-            task.cancel()
-            await asyncio.gather(task, return_exceptions=True)
-            await self._alone.idle()
+        await self._lifespan.start(self._app)
+        if self._lifespan.failed:
+            raise AppLoadError(f"The app's start-up has failed: {self._lifespan.cause}")
+        task = asyncio.create_task(transport.handle_async_request(request))
+        seconds = request.extensions["timeout"]["read"]
+        await asyncio.wait([task, late], timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
+        await self._alone.idle()
         if late.done():
             raise RequestError(late.result().message, code="handler_timeout")
         if task.cancelled():
@@ -94,9 +91,6 @@ class Routes:
         except Exception:
             _log.exception("The app failed on %s %s.", scope["method"], scope["path"])
             raise
-
-    async def close(self) -> None:
-        self._lifespan.abandon()
 
 
 class _Alone:

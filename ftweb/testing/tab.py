@@ -7,6 +7,9 @@
   its error is reported.
 
 The test's own code is not restricted: the stand-ins act only where :data:`_INSIDE` is set.
+
+The two threads share one working directory. So the app's thread runs only while the test waits for
+it, and for that time the working directory is the app's.
 """
 
 from __future__ import annotations
@@ -14,27 +17,31 @@ from __future__ import annotations
 import asyncio
 import builtins
 import logging
-import os
 import sys
 import threading
 import time
 import warnings
 from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
-from contextlib import ExitStack, contextmanager
-from contextvars import ContextVar
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from contextvars import ContextVar, copy_context
 from functools import partial
 from pathlib import Path
+from queue import SimpleQueue
 from types import CodeType
 from typing import Any, Final
 from unittest import mock
+from weakref import WeakSet
 
 from ftweb.app import Server
+from ftweb.app.api.folder import working_in
 from ftweb.app.api.loader import describe_absence, is_own, load_app, uses_disk
 from ftweb.app.api.transaction import CURRENT
+from ftweb.app.disk.late_clean_up import protect_working_directory
 from ftweb.app.disk.workspace import locate
 from ftweb.bridge.base.absent import find_absent_files
 from ftweb.errors import AppLoadError, RequestError
+from ftweb.flyweb.prepare import cancel_tasks
 from ftweb.tab.patches import list_patches
 from ftweb.testing import frameworks
 from ftweb.testing.imports import is_unfetched, make_missing_module_test
@@ -62,17 +69,27 @@ _ROUNDS: Final = 10
 
 
 class _Loop(asyncio.SelectorEventLoop):
-    """An event loop whose clock can be put forward."""
+    """An event loop whose clock can be put forward, and which serves one host after another."""
 
-    ahead = 0.0
+    def __init__(self) -> None:
+        super().__init__()
+        self.ahead = 0.0
+        self._timers: WeakSet[asyncio.TimerHandle] = WeakSet()
 
     def time(self) -> float:
         return super().time() + self.ahead
 
+    def call_at[*Ts](
+        self, when: float, callback: Callable[[*Ts], object], *args: *Ts, context: Any = None
+    ) -> asyncio.TimerHandle:
+        self._timers.add(timer := super().call_at(when, callback, *args, context=context))
+        return timer
 
-async def _cancel(tasks: set[asyncio.Task[Any]]) -> None:
-    for task in tasks:
-        task.cancel()
+    async def end_host(self) -> None:
+        """Cancel all other tasks and timers."""
+        await cancel_tasks(asyncio.all_tasks() - {asyncio.current_task()})
+        for timer in list(self._timers):
+            timer.cancel()
 
 
 class Tab:
@@ -87,6 +104,7 @@ class Tab:
     """
 
     def __init__(self, app: Path | str | Server) -> None:
+        protect_working_directory()
         self.failures: list[RequestError] = []
         # The working directory changes while the app runs.
         self.app = app if isinstance(app, Server) else Path(app).absolute()
@@ -101,6 +119,8 @@ class Tab:
             for owner, name, stand_in in list_patches("test", self._folder)
         ]
         self._web = False
+        self._server: Server | None = None
+        """The present host's. It keeps its copy of the app's directory from being deleted."""
         self._sleepers: list[dict[str, Any]] = []
         self._tasks: set[asyncio.Task[Any]] = set()
         self._named: set[CodeType] = set()
@@ -108,7 +128,9 @@ class Tab:
         self._loop = _Loop()
         self._loop.set_task_factory(self._make_task)
         self._loop.set_exception_handler(self._callback_failed)
-        self._over = asyncio.Event()
+        self._runner = asyncio.Runner(loop_factory=lambda: self._loop)
+        self._work_queue: SimpleQueue[tuple[Callable[[], Any], Future[Any]] | None] = SimpleQueue()
+        """Functions for the thread to call, each with the future for its result. None ends it."""
         made: Future[Stopwatch] = Future()
         self._thread = threading.Thread(
             target=self._serve, args=(made,), name="ftweb-handlers", daemon=True
@@ -118,12 +140,20 @@ class Tab:
 
     def _serve(self, made: Future[Stopwatch]) -> None:
         made.set_result(Stopwatch())
-        asyncio.run(self._over.wait(), loop_factory=lambda: self._loop)
+        with self._runner:
+            for run_work, future in iter(self._work_queue.get, None):
+                try:
+                    future.set_result(run_work())
+                except BaseException as error:
+                    future.set_exception(error)
 
     def close(self) -> None:
-        self._loop.call_soon_threadsafe(self._over.set)
-        if not self._stuck:
-            self._thread.join()
+        with self._working_in_app():  # for its tasks' last steps
+            self._work_queue.put(None)
+            if not self._stuck:
+                self._thread.join()
+        self._close_logs()
+        self._server = None
 
     def load(self, *, outlined: bool = True) -> Server:
         """Import the app afresh, as a new host does. The old host's tasks end.
@@ -131,16 +161,16 @@ class Tab:
         Args:
             outlined: False gives its databases their first content, as on the laptop.
         """
-        if self._tasks and not self._stuck:
-            # Their last steps change the working directory, so they must not overlap the import.
-            self.run(_cancel(self._tasks.copy()), time.time())
+        if self._server and not self._stuck:
+            self.run(self._loop.end_host(), time.time())
+        self._close_logs()
         # `from time import sleep` may have been run before, in a module that is not imported again.
         spaces = (getattr(module, "__dict__", {}) for module in list(sys.modules.values()))
         self._sleepers = [space for space in spaces if space.get("sleep") is _REAL_SLEEP]
         if isinstance(self.app, Server):
             if self.app.has_disk and self.app.workspace is None:
                 raise AppLoadError("Give play() the directory of an app that has a database.")
-            self._web = self.app.web is not None
+            self._server, self._web = self.app, self.app.web is not None
             return self.app
         frameworks.forget_models()
         token = _INSIDE.set(self)
@@ -156,7 +186,7 @@ class Tab:
             raise
         finally:
             _INSIDE.reset(token)
-        self._web = server.web is not None
+        self._server, self._web = server, server.web is not None
         if server.replication != "active":
             server.hasher = self._hasher
         return server
@@ -179,18 +209,37 @@ class Tab:
         if self._stuck:
             work.close()
         else:
-            here = Path.cwd() if self._folder else Path()
-            with self._stand_ins(), mock.patch.object(time, "time", partial(float, now)):
-                future = asyncio.run_coroutine_threadsafe(inside(), self._loop)
+            with (
+                self._working_in_app(),
+                self._stand_ins(),
+                mock.patch.object(time, "time", partial(float, now)),
+            ):
+                future: Future[T] = Future()
+                run_work = partial(self._runner.run, inside(), context=copy_context())
+                self._work_queue.put((run_work, future))
                 try:
                     result = self.stopwatch.result(future)
                 except TimeoutError as error:
-                    os.chdir(here)  # the handler will not change back
                     self._stuck = f"{error} It is still blocked, so this room cannot go on."
                 else:
                     self._warn_of_tasks()
                     return result
         raise RequestError(self._stuck, code="handler_timeout")
+
+    def _close_logs(self) -> None:
+        """Remove the log files in the host's copy from their loggers, which outlive an import."""
+        if self._folder is None or self._server is None or self._server.workspace is None:
+            return
+        for logger in (logging.root, *logging.root.manager.loggerDict.values()):
+            if isinstance(logger, logging.Logger):
+                for handler in logger.handlers.copy():
+                    found = locate(getattr(handler, "baseFilename", None))
+                    if found and found[0] is self._server.workspace:
+                        logger.removeHandler(handler)
+                        handler.close()
+
+    def _working_in_app(self) -> AbstractContextManager[None]:
+        return working_in(self._server.directory if self._server else None)
 
     def _warn_of_tasks(self) -> None:
         """A test may well end before such a task tries to write. One that only reads is fine."""

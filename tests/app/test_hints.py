@@ -53,6 +53,7 @@ def test_a_mistake_with_a_draft_is_explained(tmp_path, line, error, hint):
         ("server.random()", "server.random.random()"),
         ("await server.broadcast(1)", "Leave out await"),
         ("server.send({})", "server.broadcast"),
+        ("open('quiz.md')", "add its path to part-of-app.txt"),
     ],
 )
 def test_a_mistake_in_a_handler_is_explained_also_in_the_log(tmp_path, caplog, body, hint):

@@ -185,6 +185,7 @@ async def later():
 """,
         encoding="utf-8",
     )
+    (tmp_path / "part-of-app.txt").write_text("words.txt", encoding="utf-8")
     before = Path.cwd()
     with play(tmp_path, state={}, version=1) as room:
         page = room.join("ada")

@@ -228,3 +228,18 @@ def test_a_copy_and_its_original_change_apart() -> None:
     first.renumber("a", 9)
     assert [serials(table) for table in (original, first, second)] == [[1, 2], [1, 3], [1]]
     assert [table.number_of("a") for table in (original, first, second)] == [1, 9, 1]
+
+
+def test_blurred_sessions_go_on_under_their_numbers_and_run_nothing_twice() -> None:
+    before = Sessions()
+    for client, number in (("bo", 1), ("ada", 2)):
+        before.open(client, number)
+        answer(before, client, number, 2, at=START + number)
+    before.blur(100)
+    (sessions := Sessions()).load(json.loads(json.dumps(before.to_json())))
+    assert [sessions.number_of(client) for client in ("ada", "bo")] == [100, 100]
+    assert answer(sessions, "ada", 2, 2).error == ACKNOWLEDGED
+    assert answer(sessions, "ada", 2, 3).payload == "reply 3"
+    assert sessions.classify("bo", 1, 1, replay=True) is RequestStatus.NEW
+    assert sessions.classify("bo", 1, 2, replay=True) is RequestStatus.ACKNOWLEDGED
+    assert answer(sessions, "cleo", 2, 1).error == EXPIRED

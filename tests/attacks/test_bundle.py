@@ -1,4 +1,4 @@
-"""Somebody who has not joined asks for the app's bundle."""
+"""Somebody who has not joined, or may not host, asks for the app's bundle."""
 
 from __future__ import annotations
 
@@ -75,9 +75,39 @@ async def test_only_a_presenters_proof_for_this_address_stands_in_for_a_token(
         assert (await download(bridge, proof)).status_code == 403
 
 
+async def test_where_hosting_is_restricted_only_a_device_that_is_let_in_gets_it(
+    bridge: Bridge,
+) -> None:
+    presenter = await bridge.join(bridge.prover(presenter=True))
+    await order(presenter, "restrict")
+    ada, bob = await bridge.join(), await bridge.join()
+    adas, bobs = (one.of(frames.Welcome)[0] for one in (ada, bob))
+    host = f"127.0.0.1:{bridge.port}"
+    of_ada = f"{ada.prover.hello('http', host, 'bundle')} {adas.ticket}"
+    of_bob = f"{bob.prover.hello('http', host, 'bundle')} {bobs.ticket}"
+
+    async def decide(*, trusted: bool) -> None:
+        request = {"ftweb": "trust", "device_id": adas.device_id, "trusted": trusted}
+        assert (await presenter.request(request)).error is None
+
+    async def is_refused(shown: str) -> bool:
+        answer = await download(bridge, shown)
+        return answer.status_code == 403 and answer.text.startswith("not_trusted:")
+
+    await ada.request({"ftweb": "offer", "device_id": adas.device_id})
+    for shown in (bridge.config.identity.join_token, adas.ticket, of_ada):
+        assert await is_refused(shown)
+    await decide(trusted=True)
+    assert (await download(bridge, of_ada)).content.startswith(b"PK")
+    for shown in (of_bob, adas.ticket):
+        assert await is_refused(shown)
+    await decide(trusted=False)
+    assert await is_refused(of_ada)
+
+
 async def test_a_second_laptop_gets_the_bundle_through_a_locked_door(bridge: Bridge) -> None:
     presenter = await bridge.join(bridge.prover(presenter=True))
-    for name in ("end", "code", "lock"):
+    for name in ("end", "code", "lock", "restrict"):
         await order(presenter, name)
     first = Presenter(origin=bridge.origin, token=bridge.config.identity.presenter_token)
     data_dir = bridge.config.data_dir.with_name("second")

@@ -470,7 +470,7 @@ async def test_tabs_at_both_bridges_load_the_app_without_the_pages_that_it_lists
 ) -> None:
     (app_dir / "pages" / "pictures").mkdir()
     (app_dir / "pages" / "pictures" / "large.png").write_bytes(b"a large picture")
-    (app_dir / "pages" / "pictures.txt").write_bytes(b"a caption")
+    (app_dir / "pages" / "pictures.html").write_bytes(b"a caption")
     (app_dir / "not-for-tabs.txt").write_text("pages/picture\n")
     with pytest.raises(AppLoadError, match="names 'pages/picture', which is not in the app"):
         await Bridge(config).start()

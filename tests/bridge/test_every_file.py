@@ -26,6 +26,7 @@ from ftweb.bridge.rescue.takeover import take_over
 from ftweb.cli import commands, network, standalone
 from ftweb.cli.data import directory_migration
 from ftweb.cli.data.audit import note_app
+from ftweb.cli.remembered_network import remember_network
 from ftweb.native.folder import HostFolder
 from tests.bridge.conftest import eventually
 from tests.bridge.data.test_classes import PICTURE, PIXELS, chunk, running, upload
@@ -115,6 +116,7 @@ async def write_notes(data_dir, census, monkeypatch):
     tokens._is_saved = False
     tokens._save()
     MoveWatch(data_dir).update(Audience("http://127.0.0.1", devices=3, at=1))
+    remember_network(data_dir, network.NetworkOptions(host="::1", port=0, no_mdns=True))
     started = []
 
     async def run_once(*_):

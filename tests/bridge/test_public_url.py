@@ -77,6 +77,12 @@ async def test_the_metrics_are_not_public(fronted):
         assert (await fronted.get(path, x_forwarded_for="127.0.0.1")).status_code == 404
 
 
+async def test_a_proxys_visitor_learns_only_the_status(fronted):
+    assert "version" in await fronted.health()
+    for sign in ({"host": HOST}, {"x_forwarded_for": "127.0.0.1"}):
+        assert (await fronted.get("/healthz", **sign)).json() == {"status": "waiting"}
+
+
 async def test_a_visitor_ends_the_advice(fronted):
     causes = (await fronted.get("/ftweb/advice")).json()["causes"]
     assert PUBLIC in causes[0]["text"]
@@ -85,7 +91,7 @@ async def test_a_visitor_ends_the_advice(fronted):
     assert (await fronted.health())["reached"]
 
 
-async def test_without_a_public_url_no_header_counts(bridge):
+async def test_without_a_public_url_no_header_gives_a_right(bridge):
     assert (await bridge.get("/", host=HOST, x_forwarded_host=HOST)).status_code == 421
     own = f"127.0.0.1:{bridge.port}"
-    assert (await answer(bridge, own, signs=own, **FROM_HOME)).local
+    assert not (await answer(bridge, own, signs=own, **FROM_HOME)).local

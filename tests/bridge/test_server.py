@@ -146,7 +146,7 @@ async def test_a_post_from_a_foreign_origin_is_refused(bridge: Bridge) -> None:
         assert status_of(answer) == expected, origin
 
 
-async def test_x_forwarded_for_is_ignored(bridge: Bridge) -> None:
+async def test_a_visitor_of_a_proxy_that_nobody_named_is_not_local(bridge: Bridge) -> None:
     """A phone must not pass for a tab on the laptop."""
     from websockets.asyncio.client import connect
 
@@ -158,7 +158,7 @@ async def test_x_forwarded_for_is_ignored(bridge: Bridge) -> None:
         await opened.send(await bridge.answer(opened))
         welcome = codec.decode(await opened.recv())
         assert isinstance(welcome, frames.Welcome)
-        assert welcome.local
+        assert not welcome.local
 
 
 async def test_connections_that_ask_for_nothing_are_ended(

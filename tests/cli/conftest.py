@@ -16,6 +16,8 @@ from typing import Any
 
 import pytest
 
+from tests.cli.fork_server import fork_command
+
 SECONDS = 60
 
 GOOD_APP = """
@@ -62,28 +64,20 @@ class Ftweb:
 
     def __call__(self, *arguments: str | Path, **environment: str) -> Any:
         """Run it to its end."""
-        return subprocess.run(
-            self.command(*arguments),
-            capture_output=True,
-            text=True,
-            timeout=SECONDS,
-            cwd=self.home,
-            env={**self.environment, **environment},
-            check=False,
-        )
+        process = self.start(*arguments, **environment)
+        out, err = process.communicate(timeout=SECONDS)
+        return subprocess.CompletedProcess(process.args, process.returncode, out, err)
 
     def start(
         self, *arguments: str | Path, prefix: tuple[str, ...] = (), **environment: str
     ) -> subprocess.Popen[str]:
         """Start it; it is ended with the test."""
-        process = subprocess.Popen(
-            [*prefix, *self.command(*arguments)],
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            text=True,
-            cwd=self.home,
-            env={**self.environment, **environment},
-        )
+        place = {"cwd": self.home, "env": self.environment | environment}
+        if prefix:
+            pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
+            process = subprocess.Popen([*prefix, *self.command(*arguments)], **pipes, **place)
+        else:
+            process = fork_command(arguments, **place)
         self.started.append(process)
         return process
 

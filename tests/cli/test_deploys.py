@@ -129,7 +129,6 @@ def test_a_machine_that_cannot_install_says_so_once_and_tries_again(ftweb, regis
         wheel.rename(index / wheel.name)
     assert "cannot get" not in ftweb.until_it_says(second.process, SWITCHED)
     until(first.has_standby)
-    ftweb.stop(first.process)
     until(lambda: read(second) == [2, 1])
 
 

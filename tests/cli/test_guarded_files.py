@@ -30,6 +30,7 @@ GUARDED = [
     "uploads/reports/old/ada.txt",
     "uploads/letters/ada.txt",
     "uploads/minutes/ben.txt",
+    "uploads/scans/ada.txt",
     "members/ada.txt",
 ]
 PUBLIC = ["uploads/avatars/zoë.txt", "site.css"]
@@ -37,6 +38,7 @@ PUBLIC = ["uploads/avatars/zoë.txt", "site.css"]
 ADDRESSES = [
     *(f"/static/{name}" for name in (*GUARDED, "memory.db")),
     *(name.replace("uploads", "/media") for name in GUARDED if name.startswith("uploads")),
+    "/media/avatars/../scans/ada.txt",
     "/static/project/club/settings.py",
     "/static/project/assets/uploads/reports/ada.txt",
 ]
@@ -49,7 +51,9 @@ HEADERS = ("", "", "Range: bytes=0-\r\n", "X-Original-URL: /about\r\n")
 def make_project(folder):
     """Copy the project with Django, and give each file a content that names it."""
     shutil.copytree(Path(__file__).with_name("apps") / "reports", folder)
-    shutil.copytree(WITH_DJANGO / KEPT, folder / KEPT, ignore=shutil.ignore_patterns(HERE))
+    # Browser tests run the original, which then records where their data was.
+    ignored = shutil.ignore_patterns(HERE, "sites.json")
+    shutil.copytree(WITH_DJANGO / KEPT, folder / KEPT, ignore=ignored)
     (folder / KEPT / HERE).mkdir()  # no link, or a new installation would replace the shared one
     (folder / KEPT / HERE / SITE).symlink_to(WITH_DJANGO / KEPT / HERE / SITE)
     shutil.copy(WITH_DJANGO / "requirements.lock", folder / KEPT / HERE)
@@ -68,7 +72,7 @@ def run_gunicorn(project):
     """Yield its port."""
     app = "django.core.wsgi:get_wsgi_application()"
     environment = {
-        "PYTHONPATH": str(project / KEPT / HERE / SITE),
+        "PYTHONPATH": str(WITH_DJANGO / KEPT / HERE / SITE),  # ftweb may replace the project's
         "DJANGO_SETTINGS_MODULE": "club.settings",
         "HOME": str(project.parent),
     }
@@ -169,11 +173,11 @@ def assert_all_get_their_own(port):
         assert [user for user in USERS if ask(port, address, user)[0] == 200] == [owner], address
     for address, name in [
         ("/media/avatars/zoë.txt", "uploads/avatars/zoë.txt"),
-        ("/static/uploads/avatars/zoë.txt", "uploads/avatars/zoë.txt"),
         ("/static/site.css", "site.css"),
         ("/static/./site.css", "site.css"),
     ]:
         assert ask(port, quote(address)) == (200, f"Content of {name}")
+    assert ask(port, quote("/static/uploads/avatars/zoë.txt"))[0] == 302
     assert ask(port, "/about") == (200, "About us")
 
 
@@ -191,53 +195,50 @@ from django.core.wsgi import get_wsgi_application
 from django.http import Http404, HttpResponseRedirect
 from django.test import RequestFactory
 from django.urls import path, re_path, reverse
+from django.views.static import serve
 from ftweb.app import init_server
 from ftweb.app.api import django_site
 
-OUTCOMES = {"200": True, "301": False, "302": False, "404": False}
+def is_served(address):
+    heads = []
+    environ = RequestFactory().get(address).environ
+    app(environ, lambda status, headers: heads.append((int(status[:3]), dict(headers)))).close()
+    status, headers = heads[0]
+    assert status in (200, 301, 302, 404)
+    if status == 302 and "media" in headers["Location"]:
+        return is_served(headers["Location"])
+    return status == 200
 
 def missing(request, *_, **__):
     raise Http404
 
-def guard(request, name):
-    assert settings.MEDIA_ROOT
-    raise Http404
-
-def send(name):
-    assert settings.MEDIA_ROOT
-    raise Http404
-
-def page(request, name):
-    return send(name)
-
 class Login:
-    is_required = False
+    is_required = is_for_all = False
     def __init__(self, get_response):
         self.get_response = get_response
     def __call__(self, request):
-        return self.get_response(request)
+        return HttpResponseRedirect("/login") if Login.is_for_all else self.get_response(request)
     def process_view(self, *_):
         return HttpResponseRedirect(reverse("login")) if Login.is_required else None
 
 sys.modules["urls"] = urls = types.ModuleType("urls")
 settings.configure(
     ROOT_URLCONF="urls", DEBUG=True, SECRET_KEY="k", MEDIA_ROOT="static/up", MEDIA_URL="/media/",
-    STATIC_URL="/static/", STATICFILES_DIRS=["static"], LANGUAGE_CODE="en",
+    STATIC_URL="/static/", STATICFILES_DIRS=["static"], LANGUAGE_CODE="en", ALLOWED_HOSTS=["*"],
     INSTALLED_APPS=["django.contrib.staticfiles"],
     MIDDLEWARE=["django.middleware.common.CommonMiddleware", "__main__.Login"],
 )
 django_site.adapt_at_setup(init_server("files"), Path.cwd())
-app, found = django_site.finish(get_wsgi_application(), migrates=False), {}
+app, found = get_wsgi_application(), {}
 for patterns in sys.argv[1:]:
     settings.FORCE_SCRIPT_NAME, settings.MEDIA_URL = None, "/media/"
-    Login.is_required = False
+    Login.is_required = Login.is_for_all = False
+    settings.FTWEB_PUBLIC_FOLDERS = ["static/up"]
     exec(patterns, vars(urls), globals())
     urls.urlpatterns = urlpatterns
     django.urls.clear_url_caches()
-    found[patterns] = statuses = []
-    for address in (f"{settings.MEDIA_URL}a/b.txt", "/static/up/a/b.txt", "/static/site.css"):
-        environ = RequestFactory().get(address).environ
-        app(environ, lambda status, _: statuses.append(OUTCOMES[status[:3]])).close()
+    addresses = (f"{settings.MEDIA_URL}a/b.txt", "/static/up/a/b.txt", "/static/site.css")
+    found[patterns] = list(map(is_served, addresses))
 print(json.dumps(found))
 """
 
@@ -248,14 +249,20 @@ PATTERNS = {
     "[path('media/', missing), path('media/other/<name>', missing)]": OPEN,
     r"[re_path(r'^((?:[\w.-]+/)*)$', missing)]": OPEN,
     "[path('<a>/<b>/<c>', missing)]": OPEN,
-    "static('/media/', document_root='static/up') + static('/static/', document_root='no')": OPEN,
-    "static('/media/', document_root='static/up/public')": SHUT,
+    "[]; del settings.FTWEB_PUBLIC_FOLDERS": SHUT,
+    "[]; settings.FTWEB_PUBLIC_FOLDERS = ['static/up/a']": OPEN,
+    "[]; settings.FTWEB_PUBLIC_FOLDERS = ['static/up/other']": SHUT,
+    "[]; settings.MEDIA_URL = '/static/up/'": OPEN,
+    "[]; settings.MEDIA_URL, settings.FTWEB_PUBLIC_FOLDERS = '/static/up/', []": SHUT,
+    "[]; settings.MEDIA_URL, settings.FTWEB_PUBLIC_FOLDERS = '', []": SHUT,
+    "static('/media/', document_root='static/up'); settings.FTWEB_PUBLIC_FOLDERS = []": SHUT,
+    "[path('media/<path:path>', serve, {'document_root': 'static/up'})]; "
+    "settings.FTWEB_PUBLIC_FOLDERS = []": [True, False, True],
+    "[]; Login.is_for_all = True": [False, False, False],
     "[path('media/<int:id>/', missing)]": SHUT,
     "[path('media/a/b.txt', missing)]": SHUT,
     "[re_path('media/a/', missing)]": SHUT,
     "[re_path('(?i)^MEDIA/(.*)', missing)]": SHUT,
-    "[path('<path:name>', guard)]": SHUT,
-    "[path('<path:name>', page)]": SHUT,
     "[path('login', missing, name='login')]; Login.is_required = True": SHUT,
     "[path('media/<slug:user>/private/<name>', missing)]": OPEN,
     "[re_path('^media/(?:tax|pay)/(?P<name>.+)$', missing)]": OPEN,

@@ -92,7 +92,7 @@ class Site:
 
     def has_standby(self):
         health = self.health()
-        return health["spare"] == health["standbys"] == 1
+        return health["standbys"] == 1 and (health["spare"] == 1 or health.get("machines") == 2)
 
     def request(self, path, text=""):
         return httpx.post(f"{self.url}/{path}?{quote(text)}", timeout=SECONDS, verify=False)
@@ -229,7 +229,8 @@ def test_a_worker_outlives_a_change_of_host_and_lets_a_migration_finish(ftweb):
     goes_on(first)
 
     second = Site(ftweb, "bridge", first.info["presenter_url"], "--data", "second")
-    until(first.has_standby)
+    Site(ftweb, "bridge", first.info["presenter_url"], "--data", "third")
+    until(lambda: (health := first.health())["spare"] == 1 and health["standbys"] == 2)
     ftweb.stop(first.process)
     goes_on(second)
     with (ftweb.home / "website.py").open("a") as source:
@@ -297,7 +298,7 @@ def test_of_two_machines_the_survivor_goes_on_when_told(ftweb):
     first("add", "before")
     assert "waits for nobody" in ftweb("continue", second.info["presenter_url"]).stdout
     first.process.kill()
-    said = ftweb.until_it_says(second.process, "go on without them")
+    said = ftweb.until_it_says(second.process, "go on without it")
     assert not second.health()["quorum"]
     address = said.rpartition("ftweb continue ")[2].strip().strip("'")
     assert "bad_token" in ftweb("continue", f"{address}x").stderr
@@ -307,6 +308,12 @@ def test_of_two_machines_the_survivor_goes_on_when_told(ftweb):
     first = Site(ftweb, "run", "website:wsgi", *KEPT, port=first.info["port"])
     until(lambda: first.health()["epoch"] == second.health()["epoch"])
     assert first("rows") == ["after", "before"]
+
+
+def go_on_alone(ftweb, site):
+    until(lambda: not site.health()["quorum"])
+    assert "goes on without the others" in ftweb("continue", site.info["presenter_url"]).stdout
+    until(lambda: site.health()["hosts_here"])
 
 
 def write_project(ftweb, package):
@@ -330,9 +337,8 @@ def test_a_further_machine_gets_its_own_packages_and_yields_to_a_changed_app(ftw
     joining = ("bridge", first.info["presenter_url"], "--data", "second")
     second = Site(ftweb, *joining, **no_index)
     until(first.has_standby)
-    node = first.health()["host"]
     ftweb.stop(first.process)
-    until(lambda: second.health()["host"] not in (None, node))
+    go_on_alone(ftweb, second)
     assert second("") == 1
 
     write_project(ftweb, "compiled")
@@ -342,10 +348,9 @@ def test_a_further_machine_gets_its_own_packages_and_yields_to_a_changed_app(ftw
     assert "reach the package index" in ftweb(*joining, *HERE, "--port", "0", **no_index).stderr
     second = Site(ftweb, *joining, **registry.settings)
     until(first.has_standby)
-    node = first.health()["host"]
     said = ftweb.stop(first.process)[2]
     assert "Tabs cannot stand by. They lack compiled==1." in said
-    until(lambda: second.health()["host"] not in (None, node))
+    go_on_alone(ftweb, second)
     assert second("") == 2
 
 

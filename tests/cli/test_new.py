@@ -67,11 +67,13 @@ def test_phones_get_the_template_and_new_modules_but_nothing_else(
 ) -> None:
     create_app(app := tmp_path / "mine", template)
     added = {"rules/cards.py": True, "pages/logo.png": True, "9a.csv": False, "old/marks": False}
+    added |= {"pages/9a.csv": False, "static/9a.csv": False}
     for name in added:
         (app / name).parent.mkdir(exist_ok=True)
         (app / name).write_text("Ada")
-    original = set(make_bundle(built_in_apps()[template]).selection.sent) - {"README.md"}
-    wanted = original | {"part-of-app.txt"} | {name for name in added if added[name]}
+    original = set(make_bundle(built_in_apps()[template]).selection.sent)
+    assert "only:" in (app / "part-of-app.txt").read_text().split()
+    wanted = original | {name for name in added if added[name]}
     assert set(make_bundle(app).selection.sent) == wanted
 
 

@@ -61,3 +61,31 @@ def test_a_fee_is_billed_once_and_workers_go_on_at_each_takeover(ftweb, tmp_path
         begin_day(2)
         take_over("reminder")
         begin_day(3)
+
+
+def test_a_dry_run_reaches_the_outside_in_no_way(ftweb, tmp_path_factory):
+    clock = tmp_path_factory.mktemp("clock")
+    ways = ("new socket", "earlier socket", "process", "thread", "pool", "queue")
+
+    def check_day(day):
+        (clock / "go").write_text(day)
+        assert {mail.recv(99).decode() for _ in ways} == {f"{way} {day}" for way in ways}
+
+    shutil.copy(Path(__file__).parent / "apps" / "threaded" / "mailing.py", ftweb.home)
+    with socket.socket(type=socket.SOCK_DGRAM) as mail:
+        mail.bind(("127.0.0.1", 0))
+        mail.settimeout(SECONDS)
+        (clock / "port").write_text(str(mail.getsockname()[1]))
+        (clock / "go").touch()
+        options = ("--database", "mail.db", "--env", f"CLOCK={clock}")
+        site = Site(ftweb, "run", "mailing:wsgi", *options)
+        Site(ftweb, "bridge", site.info["presenter_url"], "--data", "second")
+        until(site.has_standby)
+        check_day("Monday")
+        on_host = clock / f"waits {site('pid')}"
+        until(lambda: set(clock.glob("waits *")) - {on_host})
+        until((clock / f"live {site('pid')} Monday").exists)
+        (clock / "go").write_text("")  # or the restarted process would do that day again
+        site.end_host()
+        until(lambda: len(list(clock.glob("live * Monday"))) == 2)
+        check_day("Tuesday")

@@ -116,7 +116,10 @@ def test_a_data_command_and_a_restore_act_on_the_whole_site(ftweb, machines):
     ftweb.stop(opened)
     first.stop()
     second.order("two")
-    assert "This machine is stopped" in ftweb("backup", "../stale.zip", "--app", ".").stderr
+    for command in (("backup", "../stale.zip"), ("database", "export", "../stale.db")):
+        assert "add --allow-stale" in ftweb(*command, "--app", ".").stderr
+        assert not (ftweb.home / command[-1]).exists()
+        assert ftweb(*command, "--app", ".", "--allow-stale").returncode == 0
     added = ftweb("database", "run", "--app", ".", "--", "-c", ADD_ADMIN)
     assert (added.returncode, added.stdout) == (0, "2\n"), added.stderr
     third.order("three")
@@ -280,26 +283,6 @@ def test_a_new_token_is_refused_while_the_other_machines_are_off(ftweb, machines
     assert first.info["presenter_url"] == presenter_url
     second.order("two")
     assert first.read_orders() == ["one", "two"]
-
-
-def test_a_data_command_on_one_of_two_machines_keeps_the_others_rows(ftweb):
-    write_site(ftweb)
-    first = Machine(ftweb, *RUN)
-    second = Machine(ftweb, "bridge", first.info["presenter_url"], "--data", "../second")
-    until(lambda: (health := first.read_health()).get("spare") == health.get("standbys") == 1)
-    first.stop()
-    second.order("one")
-    command = ("database", "run", "--app", ".", "--", "-c", ADD_ADMIN)
-    assert ftweb(*command).stdout == "1\n"
-    second.order("two")
-    first.start()
-    until(lambda: (health := first.read_health()).get("spare") == health.get("standbys") == 1)
-    second.stop()
-    first.stop()
-    assert ftweb(*command).stdout == "3\n"
-    second.start()
-    first.start()
-    until(lambda: second.read_orders() == ["one", "admin", "two", "admin"])
 
 
 def test_a_broken_deploy_is_tried_once_and_a_good_one_outlives_the_first_machine(ftweb, machines):

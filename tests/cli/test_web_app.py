@@ -72,14 +72,13 @@ def test_a_wrong_command_names_its_remedy(ftweb, arguments, words):
 def test_the_app_gets_only_the_variables_that_it_is_given(ftweb):
     source = """
 import os
-assert [os.environ.get(name) for name in "ABCD"] == ["1=2", "inherited", "two words", None]
-os.getenv("D")
+assert [os.environ.copy().get(name) for name in "ABCD"] == ["1=2", "inherited", "two words", None]
 """
     write(ftweb, {"blog.py": source + SITE})
     (ftweb.home / ".env").write_text('A=old\r\nexport C="two words"\r\n', encoding="utf-16")
     options = ("--env", "A=1=2", "--env", "B", "--env-file", ".env")
     found = check(ftweb, "blog:app", *options, B="inherited", D="the shell's")
-    assert found["notes"] == ["blog.py:4: D is set here, but the app does not get it. Add: --env D"]
+    assert found["notes"] == []
 
 
 def test_an_undeclared_database_is_named_and_data_commands_recall_the_options(ftweb):
@@ -110,7 +109,7 @@ def test_exports_and_copies_in_the_project_are_not_taken_for_its_databases(ftweb
     write(ftweb, {"blog.py": f"{WITH_DATABASE}\nsqlite3.connect('today.db')"})
     refusal = ftweb("check", *options).stderr
     assert "The app opens the database today.db" in refusal
-    assert "whoever has the join code can then read its rows" in refusal
+    assert "every host then gets its rows" in refusal
 
 
 def test_a_folder_that_was_a_web_app_can_get_an_app_py(ftweb):
@@ -152,7 +151,8 @@ def view():
     write(ftweb, {"blog.py": source + SITE, "seed.py": "import sqlite3; sqlite3.connect('a.db')"})
     assert check(ftweb, "blog:app", "--database", "blog.db", "--env", "KEY=1")["notes"] == []
     assert check(ftweb, "blog:app", "--env", "KEY=1")["notes"] == [
-        "blog.py:6: What the app writes to this database is lost with the host. Add this option "
+        "blog.py:6: What the app writes to this database cannot be kept, so its request will "
+        "fail. Add this option "
         "to ftweb's command: "
         "--database PATH"
     ]
@@ -175,3 +175,17 @@ app.extensions, app.app_context = {"sqlalchemy": Has(engines=engines)}, nullcont
 def test_an_engines_database_is_kept_unless_it_is_in_memory(ftweb):
     write(ftweb, {"blog.py": SITE + WITH_ENGINES})
     assert check(ftweb, "blog:app")["databases"] == ["memory.db"]
+
+
+@pytest.mark.parametrize("start", ["/", "file:///", "file://localhost"])
+def test_a_database_is_recognised_however_its_path_is_spelled(ftweb, start):
+    opens = f"sqlite3.connect({start!r} + os.path.abspath('blog.db'), uri=True)"
+    write(ftweb, {"blog.py": f"import os, sqlite3\n{opens}\n{SITE}"})
+    assert "--database blog.db " in ftweb("check", "blog:app").stderr
+    assert check(ftweb, "blog:app", "--database", "blog.db")["databases"] == ["blog.db"]
+
+
+@pytest.mark.parametrize("mode", [(), ("--native",)])
+def test_a_django_project_without_a_list_of_packages_is_told_how_to_name_one(ftweb, mode):
+    write(ftweb, {"manage.py": "import django"})
+    assert "--requirements" in ftweb("check", ".", *mode).stderr

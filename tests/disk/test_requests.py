@@ -109,7 +109,7 @@ async def test_a_lifespan_can_be_cancelled_while_the_files_are_in_use(room: Room
     disk, lifespan = room.host.replica.runner.disk, room.host.port._service._lifespan
     disk.enter("a request that never ends")
     try:
-        lifespan.abandon()
+        lifespan._task.cancel()
         await eventually(lifespan._task.done)
     finally:
         disk.leave()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sqlite3
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -70,6 +71,19 @@ def test_saved_files_that_the_app_does_not_declare_are_kept_and_never_run(app_di
     saved.put("app.py", b"raise SystemExit")
     saved.databases = ["app.py"]
     assert list(run_migrations(app_dir, saved).files) == ["uploads/", "notes.db", "app.py"]
+
+
+def test_an_app_that_drops_its_database_does_not_give_the_rows_to_any_phone(
+    config: BridgeConfig,
+) -> None:
+    make(config.app_dir / "notes.db", add("a password"))
+    before = start(config, "")
+    (config.app_dir / "app.py").write_text(APP.partition("server.database")[0].format(""))
+    with SqliteStorage(config.data_dir / DATABASE_FILE) as storage:
+        with pytest.raises(AppLoadError, match=r'notes\.db.*hosting="trusted"'):
+            open_records(storage, config, "without")
+        open_records(storage, replace(config, helpers=()), "without")
+        assert apply_log(storage.load(), Machine()).disk.files == before.files
 
 
 def test_an_outline_has_no_rows_but_those_of_migrations(tmp_path: Path) -> None:

@@ -1,4 +1,4 @@
-"""What an app without atomic requests keeps, and corners of ``sqlite3`` that apps rely on."""
+"""What a request that fails keeps, and corners of ``sqlite3`` that apps rely on."""
 
 from __future__ import annotations
 
@@ -23,11 +23,12 @@ SERVES_HTTP = True
 __all__ = ["notes_app", "split_room"]
 
 
-@pytest.fixture
-def not_atomic(app_dir):
+@pytest.fixture(params=["", ", atomic_requests=False"])
+def not_atomic(app_dir, request):
+    """The app with the default rule, and with gunicorn's."""
     source = (app_dir / "app.py").read_text()
-    switched = source.replace('database("notes.db")', 'database("notes.db", atomic_requests=False)')
-    (app_dir / "app.py").write_text(switched)
+    (app_dir / "app.py").write_text(source.replace(", atomic_requests=True", request.param))
+    return request.param
 
 
 async def test_a_commit_outlives_its_failed_request_and_its_host(not_atomic, room):
@@ -50,13 +51,9 @@ async def test_a_failed_requests_commit_outlives_a_merge(not_atomic, split_room)
     assert (rows(room.host.replica.machine.disk), kept(room.bridge)) == ([["counted"]], [])
 
 
-async def test_the_first_undone_commit_names_the_switch(room, caplog):
-    await room.do(add("open"), "fail", status=409)
-    assert "atomic_requests" not in caplog.text
-    for _ in range(2):
-        await room.do(add("undone"), "commit", "fail", status=409)
-    assert caplog.text.count("atomic_requests=False") == 1
-    assert await room.do(ALL) == []
+async def test_a_failed_request_changes_the_state_only_by_gunicorns_rule(not_atomic, room):
+    await room.do(add("counted"), "commit", "count", "fail", status=409)
+    assert await room.do(ALL, "count") == [["counted"], 2 if not_atomic else 1]
 
 
 async def test_a_write_that_is_too_large_names_the_way_out(room):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import shutil
 import sqlite3
-import subprocess
 import sys
 from contextlib import closing
 from pathlib import Path
@@ -170,31 +169,6 @@ task = asyncio.create_task(linger())
         old_server = sys.modules["ftweb_app"].server
         room.change_host()
     assert not old_server.overlapped
-
-
-def test_an_app_that_declares_nothing_may_write_sqlite_files(tmp_path: Path) -> None:
-    (tmp_path / "app.py").write_text("""
-import sqlite3, ftweb
-server = ftweb.init_server("scratch")
-
-@server.on("count")
-def count():
-    with sqlite3.connect("scratch.db") as db:
-        db.execute("CREATE TABLE IF NOT EXISTS calls (x)")
-        db.execute("INSERT INTO calls VALUES (1)")
-        return db.execute("SELECT count(*) FROM calls").fetchone()[0]
-""")
-    code = """
-import sys
-from ftweb.app import load_app
-server = load_app(".", in_tab=True)
-print([sys.modules["ftweb_app"].count() for _ in range(2)])
-"""
-    done = subprocess.run(
-        [sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=False
-    )
-    assert done.stdout == "[1, 2]\n", done.stderr
-    assert done.stderr.count('server.database("scratch.db")') == 1
 
 
 @pytest.mark.parametrize("mode", ["DELETE", "WAL"])

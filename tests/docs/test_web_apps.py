@@ -39,10 +39,9 @@ def list_commands(*, without):
 
 @pytest.fixture
 def terminal(ftweb: Ftweb):
-    """Runs ftweb in an empty project's folder, in a shell that has a ``SECRET_KEY``."""
+    """Runs ftweb in an empty project's folder."""
     ftweb.home /= "blog"
     ftweb.home.mkdir()
-    ftweb.environment["SECRET_KEY"] = "the shell's"
     return ftweb
 
 
@@ -105,6 +104,9 @@ def read_screen(screen):
 def follow_page(terminal, commands):
     """Run the commands, and return the last ``run`` among them."""
     for arguments in commands:
+        if "--env-file" in arguments:  # any earlier, ftweb would ask for these options
+            (terminal.home / ".env").write_text("SECRET_KEY=from-the-file\n", "utf-8")
+            terminal.environment["SECRET_KEY"] = "the shell's"
         if arguments[0] == "run":
             process, visitor = start(terminal, *arguments)
             with closing(visitor):
@@ -119,7 +121,6 @@ def follow_page(terminal, commands):
 
 def test_with_flask(terminal):
     web_projects.write_flask(terminal.home)
-    (terminal.home / ".env").write_text("SECRET_KEY=from-the-file\n", "utf-8")
     add_packages(terminal.home, APPS / "flask")
     last = follow_page(terminal, list_commands(without=DJANGO_ONLY))
     _, visitor = start(terminal, *last, "--native")  # in place of a tab

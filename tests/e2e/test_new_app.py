@@ -23,7 +23,7 @@ from playwright.sync_api import expect, sync_playwright
 from ftweb.testing.classroom import open_classroom
 from tests.docs.test_tutorial import first_version
 from tests.e2e.classroom import APPS, PATIENCE, ROOT
-from tests.lan.browsers import LAUNCH_FLAGS, find_chromium
+from tests.lan.browsers import LAUNCH_FLAGS, find_headless_shell
 from tests.lan.diagnosis import sync_chromium
 
 CONFTEST = """\
@@ -62,7 +62,7 @@ def build(app: Path) -> None:
 def passed(app: Path, status: int = 0) -> str:
     """Run an app's own tests as its author would, and return pytest's output."""
     with sync_playwright() as playwright:
-        path = find_chromium(playwright)  # may differ from Playwright's own
+        path = find_headless_shell(playwright)  # may differ from Playwright's own
     (app / "conftest.py").write_text(CONFTEST.format(path=path, flags=LAUNCH_FLAGS))
     done = subprocess.run(
         [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"],

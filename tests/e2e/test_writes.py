@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 import sys
@@ -10,7 +11,7 @@ from urllib.parse import quote
 import pytest
 
 from tests.disk import write_cases as cases
-from tests.e2e.classroom import APPS, ROOT
+from tests.e2e.classroom import APPS, ROOT, until
 from tests.e2e.scenes import LEDGER, scene
 from tests.e2e.websites import Website, website
 
@@ -38,7 +39,19 @@ TODOS = [
 
 
 async def fetch(site: Website, path: str) -> tuple[int, str]:
-    return tuple(await site.page.evaluate(FETCH, path))
+    """Return the status and the text. A visitor is told no cause, so that is the terminal's."""
+
+    async def list_new_causes(skipped):
+        return re.findall(r"replicated: \S+ \S+ failed: (.*)", site.room.bridge.log.read_text())[
+            skipped:
+        ]
+
+    earlier = len(await list_new_causes(0))
+    status, text = await site.page.evaluate(FETCH, path)
+    if text.endswith(hint := "ftweb's terminal has the cause."):
+        await until(lambda: list_new_causes(earlier))
+        text = text.removesuffix(hint) + (await list_new_causes(earlier))[0]
+    return status, text
 
 
 @pytest.mark.release(part="http")
@@ -156,6 +169,11 @@ async def test_the_file_system_judges_every_write():
             await cases.check_lost(run, case)
         for case, code in cases.SCRATCH.items():
             assert await run(code) == (200, ""), case
+        upload = "os.makedirs('../media', exist_ok=True); open('../media/a.txt', 'w')"
+        status, text = await run(upload)
+        assert (status, text.endswith('server.folder("media")')) == (409, True), text
+        status, text = await run("db.execute(\"VACUUM INTO '/home/copy.db'\")")
+        assert (status, "../home/copy.db" in text) == (500, True), text
         by_socket = cases.insert("raw", "socket") + "raw.commit()"
         assert "not by a WebSocket" in await site.page.evaluate(ASK_SOCKET, ["/", by_socket])
         await cases.write_through_handles_of_an_undone_request(run)
@@ -187,5 +205,8 @@ def cache():
 
 @pytest.mark.release(part="http")
 @scene(LEDGER, code=OPTIONAL_CACHE, phones=0)
-async def test_an_app_that_declares_nothing_keeps_its_scratch_database(classroom):
-    assert [await classroom.presenter.send({"type": "cache"}) for _ in range(2)] == [1, 2]
+async def test_an_app_that_declares_nothing_is_told_what_to_add(classroom):
+    for _ in range(2):
+        reply = await classroom.presenter.send({"type": "cache"})
+        assert reply["error"] == "not_replicated"
+        assert reply["message"].endswith('server.database("cache.db")')

@@ -149,6 +149,14 @@ async def test_a_route_that_takes_too_long_is_answered_504(
     assert (await http.post("/count", content="1")).text == "1"
 
 
+async def test_another_machine_gets_an_errors_code_without_its_cause(
+    tab: Tab, http: httpx.AsyncClient
+) -> None:
+    response = await http.post("/slow", headers={"X-Forwarded-For": "198.51.100.7"})
+    assert response.status_code == 504
+    assert response.text == "handler_timeout: ftweb's terminal has the cause."
+
+
 async def test_reads_cannot_change_the_state_and_large_bodies_can(
     tab: Tab, http: httpx.AsyncClient
 ) -> None:

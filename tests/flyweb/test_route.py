@@ -60,6 +60,30 @@ def make_server(room: Any, *, in_tasks: bool) -> Server:
         count = add() if "first" in request.query_params else 0
         return PlainTextResponse(str(count), background=BackgroundTask(wait_and_add))
 
+    async def read_wait_and_replace() -> None:
+        before = server.get_state()["count"]
+        await wait()
+        try:
+            server.commit_state({"count": before + 10})
+        finally:
+            room.waiting -= 1
+
+    async def replace(request: Request) -> Response:
+        if request.headers["content-length"] != "0":
+            await read_wait_and_replace()
+            await request.body()
+            return Response()
+        return Response(background=BackgroundTask(read_wait_and_replace))
+
+    async def upload(request: Request) -> Response:
+        await request.body()
+        await wait()
+        count = server.get_state()["count"] + 1
+        await asyncio.sleep(0)
+        with server.change() as state:
+            state["count"] = count
+        return PlainTextResponse(str(count))
+
     async def stream(request: Request) -> Response:
         async def pieces() -> AsyncIterator[str]:
             yield "before "
@@ -94,7 +118,7 @@ def make_server(room: Any, *, in_tasks: bool) -> Server:
 
     routes = [
         Route(f"/{route.__name__}", route, methods=["POST"])
-        for route in (later, background, stream, pair, refuse)
+        for route in (later, background, replace, upload, stream, pair, refuse)
     ]
     routes.append(Route("/dependency", Dependency()))
     middleware = [Middleware(BaseHTTPMiddleware, dispatch=passing)] if in_tasks else []
@@ -155,6 +179,29 @@ async def test_a_background_task_runs_after_the_response_and_may_change_the_stat
     assert (await room.page.request(1)).payload == first + 1
     room.go.set()
     await eventually(lambda: room.count() == first + 2)
+
+
+@pytest.mark.parametrize("body", [b"", bytes(50_000)], ids=["background task", "large body"])
+@pytest.mark.parametrize("is_overtaken", [False, True])
+async def test_an_old_copy_of_the_state_does_not_replace_a_confirmed_change(
+    room: Any, body: bytes, is_overtaken: bool
+) -> None:
+    asked = asyncio.ensure_future(room.http.post("/replace", content=body))
+    await eventually(lambda: room.waiting == 1)
+    if is_overtaken:
+        assert (await room.page.request(1)).payload == 1
+    room.go.set()
+    assert (await asked).status_code == (500 if body and is_overtaken else 200)
+    await eventually(lambda: room.waiting == 0)
+    assert (await room.page.request(2)).payload == (2 if is_overtaken else 11)
+
+
+async def test_a_route_that_has_its_large_body_reads_in_its_turn(room: Any) -> None:
+    posts = (room.http.post("/upload", content=bytes(50_000)) for _ in range(5))
+    asked = asyncio.gather(*posts)
+    await eventually(lambda: room.waiting == 5)
+    room.go.set()
+    assert sorted(int(answer.text) for answer in await asked) == [1, 2, 3, 4, 5]
 
 
 async def test_a_response_streams_until_the_route_uses_the_state(room: Any) -> None:

@@ -369,7 +369,7 @@ OTHERS: Final = "Pages of other sites may not connect."
 BOUNDS: Final = "A bridge's bounds are narrower."
 
 DIFFERENT: Final[dict[str, tuple[Essence, Essence, str]]] = {
-    "headers of proxies": (CLOSED, CLOSED, "Nobody may say where a connection comes from."),
+    "headers of proxies": (CLOSED, CLOSED, "The bridge adds its own Forwarded header."),
     "a length that is negative": ((101, 1009), (101, 1009), BOUNDS),
     "a length of 20 MiB": ((101, 1009), (101, 1009), BOUNDS),
     "more than a bridge takes": (CLOSED, (101, 1009), BOUNDS),

@@ -5,6 +5,7 @@ import shlex
 
 import pytest
 
+from ftweb.cli.sites import SITES_FILE
 from tests.cli.conftest import SECONDS, ftweb
 from tests.cli.test_deploys import RUN, write_site
 from tests.cli.test_native import until
@@ -37,6 +38,7 @@ def test_a_first_machine_with_an_empty_disk_is_told_how_to_join(lan, ftweb, tmp_
     assert "[1, 1]" in ask(survivor, "POST", "/order")
     until(lambda: answering(renewed))
 
+    (ftweb.home / SITES_FILE).unlink()  # the other machine has a checkout of its own
     refused = start(renewed, *run)
     said = refused.communicate(timeout=SECONDS)[1]
     assert (refused.returncode, "--name" in said) == (1, True)
@@ -46,9 +48,10 @@ def test_a_first_machine_with_an_empty_disk_is_told_how_to_join(lan, ftweb, tmp_
     joining = start(renewed, *shlex.split(command))
     ftweb.until_it_says(joining, "runs the app now")
     ftweb.stop(joining)
-    assert "[1, 2]" in ask(survivor, "POST", "/order")
     again = start(renewed, *run)
     assert ftweb.first_line(again)["guid"] == info["guid"]
+    until(lambda: all("[1, 1]" in ask(host, "GET", "/") for host in (survivor, renewed)))
+    assert "[1, 2]" in ask(survivor, "POST", "/order")
     until(lambda: "[1, 2]" in ask(renewed, "GET", "/"))
     ftweb.stop(again)
 

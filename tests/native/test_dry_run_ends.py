@@ -17,6 +17,7 @@ def test_a_dry_run_ends_before_the_first_item_queued_since_the_takeover(monkeypa
     events, dry_run = [], DryRun(due_at=0, until=10)
     lender = SimpleNamespace(
         is_overdue=lambda: True,
+        take_on_work=lambda giver: None,
         find_own_dry_run=lambda: dry_run,
         note_pause=lambda: events.append("end"),
     )

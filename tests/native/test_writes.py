@@ -32,7 +32,7 @@ class Host:
         self.workspace.declare("uploads", folder=True)
         self.disk.put("a.db", with_counters(self.path.read_bytes()))
         self.disk.put("uploads/", b"")
-        self.tracker.watch(self.workspace)
+        self.workspace.take_writes = self.tracker.watch(self.workspace)
         self.workspace.check_out(self.disk)
 
     def run(self, script):

@@ -21,7 +21,7 @@ package = types.ModuleType("ftweb")  # without ftweb/__init__.py, which imports 
 package.__path__ = [sys.argv[1]]
 sys.modules["ftweb"] = package
 before = set(sys.modules)
-import ftweb.raft
+from ftweb.raft import *  # which also loads what it imports lazily
 print("\\n".join(sorted(set(sys.modules) - before)))
 """
 

@@ -20,7 +20,7 @@ def describe(node, *, durable=True):
     )
 
 
-def list_steps(voters, here, *, site, durable=True):
+def list_steps(voters, here, *, site, durable=True, machines=3):
     """Return the configurations that upkeep goes through, with these nodes present."""
     steps = [Configuration(voters=tuple(voters), site=site)]
     while True:
@@ -33,6 +33,7 @@ def list_steps(voters, here, *, site, durable=True):
             caught_up=set(here),
             alive=set(here),
             settings=Settings(),
+            site_machines=machines,
         )
         if (new := next_configuration(situation)) is None:
             return steps
@@ -73,13 +74,33 @@ def test_only_machines_vote_and_never_fewer_than_three_remain(voters, site, here
     assert ("".join(sorted(last.voters)), last.site) == (expected, True)
 
 
+@pytest.mark.parametrize(
+    "voters, site, here, expected",
+    [
+        ("A", False, "AaBb", "AB"),
+        ("Aab", False, "AaBbcd", "AB"),
+        ("AB", True, "Aacd", "AB"),
+        ("ABC", True, "AaBb", "ABC"),
+    ],
+    ids=[
+        "a second machine makes a site",
+        "tabs give up their votes",
+        "neither goes on alone",
+        "three do not shrink to two",
+    ],
+)
+def test_an_app_with_a_database_is_a_site_on_two_machines(voters, site, here, expected):
+    last = list_steps(voters, here, site=site, machines=2)[-1]
+    assert ("".join(sorted(last.voters)), last.site) == (expected, True)
+
+
 def test_a_group_is_a_site_only_once_no_tab_votes():
     steps = list_steps("Aab", "AaBbCc", site=False)
     assert {"".join(sorted(step.voters)) for step in steps if step.site} == {"ABC"}
 
 
 @pytest.mark.parametrize("here, durable", [("AaBb", True), ("AaBbCc", False)])
-def test_two_machines_or_an_app_that_continues_make_no_site(here, durable):
+def test_two_laptops_of_a_class_or_an_app_that_continues_make_no_site(here, durable):
     last = list_steps("A", here, site=False, durable=durable)[-1]
     assert (last.site, "a" in last.voters) == (False, True)
 

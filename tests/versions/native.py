@@ -1,4 +1,4 @@
-"""Runs ``website.py`` with ``--native`` on three machines, which are ports of this one.
+"""Runs ``website.py`` with ``--native`` on several machines, which are ports of this one.
 
 ``record_native.py`` does that with a release, and ``test_native_site.py`` with the work tree.
 """

@@ -17,6 +17,7 @@ def test_all_releases_are_recorded():
     assert {"0.1", "1.0", "1.1", "1.1-final", "1.2", "1.2-final", "1.3", "1.4"} <= set(RELEASES)
     assert {"1.3-final", "1.4"} <= set(list_records("set-aside.zip"))
     assert {"1.3-final", "1.4"} <= set(list_records("native.zip"))
+    assert {"1.4"} <= set(list_records("native-pair.zip"))
     assert {"0.1-early", "0.1-late", "1.2", "1.3", "1.4"} <= set(list_records("data"))
 
 

@@ -1,37 +1,47 @@
-"""Serves a Django project's static files and uploads, as a web server in front of it would.
+"""Serves a Django project's static files and public uploads, in place of a web server in front.
 
 Such a server passes by the project's own guards. This one must not:
 
-- An address below a URL pattern of the project's is left to its view, however it is spelt.
+- An upload is served only from a folder that the setting :data:`PUBLIC_FOLDERS` names.
+- An address below a URL pattern of the project's is left to its view, however it is spelt. A
+  pattern that fits everything, as in a CMS, does not count.
+- A static file is served after the project's middleware has let the request through, or where it
+  has put WhiteNoise. No ``process_view`` is called, since a login page needs its styles.
 - An upload has one address, with the very name that it has on disk, and is served only after all
   middleware has let the request through, also in ``process_view``. If a static folder holds it too,
-  that address stands for the other.
-- A pattern that fits everything, as in a CMS, is asked first. The upload is served if it finds no
-  page.
-- The project's code and databases are never served.
+  that address redirects to the other.
+- The project's databases are never served. Nor is its Python, unless the app's list names it.
 """
 
 from __future__ import annotations
 
 import inspect
+import logging
 import os
 import posixpath
 import re
-import sys
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator
 from functools import cache
 from importlib import import_module
 from pathlib import Path
-from types import FunctionType
 from typing import Any, Final
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
+from ftweb.app.disk.path_list import is_listed
+from ftweb.app.disk.stand_ins import UnlistedFileError
+from ftweb.app.disk.workspace import locate
 from ftweb.app.web_app import MANAGE
+from ftweb.errors import AppLoadError
 
-MIDDLEWARE: Final = f"{__name__}.make_upload_middleware"
+_log = logging.getLogger(__name__)
 
-_SERVES_UPLOADS: Final = "ftweb.serves_uploads"
-"""Marks the environ of a request that has come through :func:`add_files`."""
+PUBLIC_FOLDERS: Final = "FTWEB_PUBLIC_FOLDERS"
+"""The setting that lists the folders of uploads which anybody may fetch."""
+
+_ADVICE: Final = (
+    "List in the settings the folders from which anybody may fetch uploads. For all of them, add: "
+    f"{PUBLIC_FOLDERS} = [MEDIA_ROOT]"
+)
 
 _UPLOAD: Final = "ftweb.upload"
 
@@ -41,58 +51,96 @@ _FIXED_START: Final = re.compile(r"\^?((?:(?:\\\W|[^\\.^$*+?{}\[\]|()])(?![?*{])
 _VARIABLE: Final = re.compile(r"\?P<\w+>|\[[^\]]*\]|\\.")
 """Finds the letters of a regular expression that do not stand for themselves."""
 
-_SENDS_FILES: Final = re.compile(
-    r"MEDIA_|FileResponse|default_storage|document_root|(?i:sendfile|x-accel|content-disposition)"
-)
-"""In a view for every address, a sign that its 404 may be a guard's: ``settings.MEDIA_ROOT``."""
+type _Handler = Callable[[Any], Any]
 
 
-def add_files(app: Any) -> Any:
-    """Return a WSGI app that serves static files itself, and lets the middleware serve uploads."""
-
-    def serve(environ: dict[str, Any], start_response: Callable[..., Any]) -> Any:
-        if environ["REQUEST_METHOD"] not in ("GET", "HEAD"):
-            return app(environ, start_response)
-        environ[_SERVES_UPLOADS] = True
-        found = _find_static(environ["PATH_INFO"].encode("latin-1").decode(errors="replace"))
-        if not isinstance(found, Path):
-            environ["PATH_INFO"] = found.encode().decode("latin-1") or environ["PATH_INFO"]
-            return app(environ, start_response)
-        request = import_module("django.core.handlers.wsgi").WSGIRequest(environ)
-        response = _send_file(request, found)
-        start_response(f"{response.status_code} {response.reason_phrase}", list(response.items()))
-        return response
-
-    return serve
+def add_middleware(settings: Any) -> None:
+    """Add the middleware that serves files to a project's settings, unless they have it."""
+    names = list(settings.MIDDLEWARE)
+    if (static := f"{__name__}.make_static_middleware") not in names:
+        own_servers = (at for at, name in enumerate(names) if name.startswith("whitenoise."))
+        names.insert(next(own_servers, len(names)), static)
+        settings.MIDDLEWARE = [*names, f"{__name__}.make_upload_middleware"]
 
 
-def make_upload_middleware(get_response: Callable[[Any], Any]) -> Callable[[Any], Any]:
-    """Return Django's innermost middleware, which serves the uploads that no view is for."""
-    if inspect.iscoroutinefunction(get_response):
-        raise import_module("django.core.exceptions").MiddlewareNotUsed
+def check_public_folders() -> None:
+    """Raise AppLoadError unless the setting :data:`PUBLIC_FOLDERS` lists folders of uploads."""
+    settings = _get_settings()
+    folders = getattr(settings, PUBLIC_FOLDERS, [])
+    if not isinstance(folders, list | tuple) or not all(
+        isinstance(one, str | os.PathLike) for one in folders
+    ):
+        raise AppLoadError(f'{PUBLIC_FOLDERS} must be a list of folders, as in ["media/avatars"].')
+    for name in folders:
+        folder = Path(name).resolve()
+        if not (settings.MEDIA_ROOT and folder.is_relative_to(Path(settings.MEDIA_ROOT).resolve())):
+            raise AppLoadError(
+                f"{PUBLIC_FOLDERS}: {name} is not in MEDIA_ROOT. Give its path from the project's "
+                'folder, as in "media/avatars".'
+            )
+        if _holds_code(folder):
+            raise AppLoadError(f"{PUBLIC_FOLDERS}: {name} holds the project's code.")
+        is_static = _find_folder(folder / "a", _list_static_folders()) is not None
+        if not (is_static or _read_prefix(settings.MEDIA_URL)):
+            raise AppLoadError(f'{PUBLIC_FOLDERS} needs an address. Add: MEDIA_URL = "media/"')
 
-    def serve(request: Any) -> Any:
-        address, urlconf = request.path_info, getattr(request, "urlconf", None)
-        prefix = _read_prefix(_get_settings().MEDIA_URL)
-        is_upload = request.META.get(_SERVES_UPLOADS) and prefix and address.startswith(prefix)
-        file = _find_upload(address.removeprefix(prefix)) if is_upload else None
-        if file is None or _has_guard(address, prefix, urlconf):
-            return get_response(request)
-        if view := _find_view(address, urlconf):
-            response = get_response(request)
-            is_cms = _fits_everything(view, address, prefix, urlconf) and not _may_send_files(view)
-            if response.status_code != 404 or not is_cms:
-                return response
-        # Django calls each middleware's process_view only on its way to a view.
+
+def describe_unserved_uploads() -> str:
+    """Return a note if uploads have an address that nothing serves, and the owner has not said."""
+    settings = _get_settings()
+    prefix = _read_prefix(settings.MEDIA_URL)
+    if not (settings.MEDIA_ROOT and prefix) or hasattr(settings, PUBLIC_FOLDERS):
+        return ""
+    is_routed = _is_plain_server(_find_view(f"{prefix}a", None)) or _has_guard(f"{prefix}a", prefix)
+    return "" if is_routed else f"Nothing serves the uploads at {prefix}. {_ADVICE}"
+
+
+def _make_middleware(answer: _Handler) -> Callable[[_Handler], _Handler]:
+    """Return Django middleware that passes a request on unless ``answer`` returns a response."""
+
+    def make(get_response: _Handler) -> _Handler:
+        def answer_read(request: Any) -> Any:
+            return answer(request) if request.method in ("GET", "HEAD") else None
+
+        def serve(request: Any) -> Any:
+            return answer_read(request) or get_response(request)
+
+        async def serve_async(request: Any) -> Any:
+            return answer_read(request) or await get_response(request)
+
+        return serve_async if inspect.iscoroutinefunction(get_response) else serve
+
+    vars(make)["async_capable"] = True  # otherwise Django would run it in a thread under ASGI
+    return make
+
+
+def _answer_static(request: Any) -> Any:
+    found = _find_static(request.path_info, getattr(request, "urlconf", None))
+    if isinstance(found, Path):
+        try:
+            return _send_file(request, found)
+        except UnlistedFileError:  # the terminal names its line, and visitors learn nothing
+            return None
+    return import_module("django.http").HttpResponseRedirect(quote(found)) if found else None
+
+
+def _route_upload(request: Any) -> None:
+    """Lead a request for a public upload to a view, so that each ``process_view`` is called."""
+    address, urlconf = request.path_info, getattr(request, "urlconf", None)
+    prefix = _read_prefix(_get_settings().MEDIA_URL)
+    is_upload = prefix and address.startswith(prefix)
+    file = _find_upload(address.removeprefix(prefix)) if is_upload else None
+    if file is None or _has_guard(address, prefix, urlconf):
+        return
+    if _is_public(file):
         request.META[_UPLOAD] = file
         request.urlconf = _make_upload_urls(urlconf or _get_settings().ROOT_URLCONF)
-        return get_response(request)
+    elif not _is_plain_server(_find_view(address, urlconf)):
+        _report_refusal()
 
-    return serve
 
-
-# Otherwise Django would run it in a thread under ASGI.
-vars(make_upload_middleware)["async_capable"] = True
+make_static_middleware = _make_middleware(_answer_static)
+make_upload_middleware = _make_middleware(_route_upload)
 
 
 class _UploadUrls:
@@ -118,17 +166,15 @@ def _serve_upload(request: Any) -> Any:
     return _send_file(request, request.META[_UPLOAD])
 
 
-def find_public_uploads() -> str:
-    """Return the address below which uploads are served with no view to decide; empty if none."""
-    settings = _get_settings()
-    if not settings.MEDIA_ROOT:
-        return ""
-    media, prefix = Path(settings.MEDIA_ROOT).resolve(), _read_prefix(settings.MEDIA_URL)
-    if not prefix and (folder := _find_folder(media / "a", _list_static_folders())):
-        inner = "".join(f"{part}/" for part in media.relative_to(folder).parts)
-        prefix = _read_prefix(settings.STATIC_URL)
-        return prefix + inner if prefix and not _has_guard(f"{prefix}{inner}a", prefix) else ""
-    return prefix if prefix and not _has_guard(f"{prefix}a", prefix) else ""
+def _is_public(upload: Path) -> bool:
+    return _find_folder(upload, getattr(_get_settings(), PUBLIC_FOLDERS, [])) is not None
+
+
+@cache
+def _report_refusal() -> None:
+    """Name, once, the line that would serve uploads, unless the owner has chosen folders."""
+    if not hasattr(_get_settings(), PUBLIC_FOLDERS):
+        _log.warning("An upload was asked for, and not served. %s", _ADVICE)
 
 
 def _get_settings() -> Any:
@@ -136,7 +182,16 @@ def _get_settings() -> Any:
 
 
 def _send_file(request: Any, file: Path) -> Any:
-    return import_module("django.views.static").serve(request, file.name, file.parent)
+    response = import_module("django.views.static").serve(request, file.name, file.parent)
+    response.xframe_options_exempt = True  # as from a web server, for editors and PDF viewers
+    if response.streaming and hasattr(request, "scope"):  # ASGI
+        response.streaming_content = _iterate_async(response.streaming_content)
+    return response
+
+
+async def _iterate_async(pieces: Iterable[bytes]) -> AsyncIterator[bytes]:
+    for piece in pieces:
+        yield piece
 
 
 def _read_prefix(url: str | None) -> str:
@@ -148,28 +203,32 @@ def _read_prefix(url: str | None) -> str:
 # --- which file an address names ------------------------------------------------------------
 
 
-def _find_static(address: str) -> Path | str:
-    """Return the static file at an address. For an upload return its own address, and else ""."""
+def _find_static(address: str, urlconf: Any) -> Path | str:
+    """Return the static file at an address. For a public upload return its own, and else ""."""
     settings = _get_settings()
     prefix = _read_prefix(settings.STATIC_URL)
     if not (prefix and address.startswith(prefix)):
         return ""
     name = address.removeprefix(prefix)
     tidied = prefix + posixpath.normpath(name.replace("\\", "/")).lstrip("/")
-    if (file := _look_up_static(name)) is None or _has_guard(tidied, prefix):
+    if (file := _look_up_static(name)) is None or _has_guard(tidied, prefix, urlconf):
         return ""
     real = file.resolve()
     folder = _find_folder(real, _list_static_folders())
-    if _is_database(real) or (folder is not None and _holds_code(folder)):
+    if _is_database(real) or _is_unlisted_source(real) or (folder and _holds_code(folder)):
         return ""
     media = _find_folder(real, [settings.MEDIA_ROOT])
-    media_prefix = _read_prefix(settings.MEDIA_URL)
-    if media is None or not media_prefix or _holds_code(media):
+    if media is None or _holds_code(media):
         return file
     if folder is not None and media in folder.parents:  # a static folder among the uploads
         return file
+    if not _is_public(real):
+        _report_refusal()
+        return ""
+    if not (media_prefix := _read_prefix(settings.MEDIA_URL)):
+        return file
     own = media_prefix + real.relative_to(media).as_posix()
-    return "" if _has_guard(own, media_prefix) else own
+    return "" if own == address or _has_guard(own, media_prefix, urlconf) else own
 
 
 def _look_up_static(name: str) -> Path | None:
@@ -194,7 +253,7 @@ def _find_upload(name: str) -> Path | None:
 
     A file system knows more spellings of it than a guard does: ``a//b``, ``A/B``, ``a/b.``.
     """
-    if not (root := _get_settings().MEDIA_ROOT) or _holds_code(Path(root)):
+    if not (root := _get_settings().MEDIA_ROOT):
         return None
     file = root = Path(root).resolve()
     try:
@@ -219,6 +278,15 @@ def _find_folder(file: Path, folders: Iterable[Any]) -> Path | None:
 
 def _holds_code(folder: Path) -> bool:
     return Path(MANAGE).resolve().is_relative_to(folder.resolve())
+
+
+def _is_unlisted_source(file: Path) -> bool:
+    """Return whether a file is the project's own Python, and its list does not ask for it."""
+    if not (file.suffix.lower().startswith(".py") and (found := locate(file))):
+        return False
+    workspace, name = found
+    # Packages are in site-packages in a tab, and beside the app on a native host.
+    return not is_listed(name, [*workspace.listed_paths, "site-packages", ".."])
 
 
 def _is_database(file: Path) -> bool:
@@ -292,46 +360,3 @@ def _fits_everything(view: Any, address: str, prefix: str, urlconf: Any) -> bool
 def _is_plain_server(view: Any) -> bool:
     modules = ("django.views.static", "django.contrib.staticfiles.views")
     return any(view is import_module(name).serve for name in modules)
-
-
-def _unwrap_view(view: Any) -> Any:
-    return getattr(view, "view_class", None) or inspect.unwrap(view)
-
-
-@cache
-def _may_send_files(view: Any) -> bool:
-    """Return whether a view, or any of the project's code that it names, deals with files."""
-    # A function may import its helper itself, so every module of the project is looked at.
-    modules, seen = _list_own_modules(), {_unwrap_view(view)}
-    waiting = list(seen)
-    while waiting:
-        try:
-            source = inspect.getsource(waiting.pop())
-        except OSError, TypeError:
-            return True
-        if _SENDS_FILES.search(source):
-            return True
-        words = set(re.findall(r"\w+", source))
-        for module in modules:
-            named = (value for name, value in vars(module).items() if name in words)
-            found = {one for one in named if _is_defined_in(one, module)} - seen
-            seen |= found
-            waiting += found
-    return False
-
-
-def _list_own_modules() -> list[Any]:
-    root = Path(MANAGE).resolve().parent
-    return [
-        module
-        for module in list(sys.modules.values())
-        if isinstance(file := getattr(module, "__dict__", {}).get("__file__"), str)
-        and "site-packages" not in file
-        and root in Path(file).resolve().parents
-    ]
-
-
-def _is_defined_in(value: object, module: Any) -> bool:
-    # With type(), since isinstance() would evaluate one of Django's lazy objects.
-    is_code = issubclass(type(value), FunctionType | type)
-    return is_code and value.__module__ == module.__name__

@@ -12,10 +12,14 @@ import traceback
 from pathlib import PurePath
 from typing import Final
 
+from ftweb.app.disk.path_list import PART_OF_APP
+
 USE_BRACKETS: Final = 'Its members are read and written as in a dict: ["{0}"], not .{0}.'
 
 _WITH: Final = "To change the state, write `with server.change() as state:`."
 _SOURCE: Final = "The sender has source.device_id, source.client_id and source.presenter."
+
+_LIST_IT: Final = f"If that file is in the app's folder, add its path to {PART_OF_APP} as a line."
 
 _HINTS: Final = (
     (r"'DraftDict' object has no attribute '(append|add|push)'", "That part is a dict, no list."),
@@ -40,6 +44,8 @@ _HINTS: Final = (
 
 def find_hint(error: BaseException) -> str:
     """Return what to write instead, or nothing if the error is not a usual one."""
+    if type(error) is FileNotFoundError:
+        return _LIST_IT
     is_pythons = type(error) in (AttributeError, NameError, TypeError)
     text = error.args[0] if is_pythons and error.args else None
     if isinstance(text, str):

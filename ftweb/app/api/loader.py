@@ -14,7 +14,7 @@ import re
 import sys
 import sysconfig
 import traceback
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from types import ModuleType
@@ -23,9 +23,12 @@ from typing import Final
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.hints import find_hint
 from ftweb.app.api.server import Server
+from ftweb.app.disk.diskless import DisklessGuard
 from ftweb.app.disk.image import DiskImage
-from ftweb.app.disk.path_list import PART_OF_APP
+from ftweb.app.disk.path_list import PART_OF_APP, STAND_IN
+from ftweb.app.disk.stand_ins import UnlistedFileError, place_stand_ins, refusing_unlisted_reads
 from ftweb.app.disk.workspace import IMPORTING, Workspace, watch_files
+from ftweb.app.disk.writes import Write
 from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.errors import AppLoadError
 
@@ -82,14 +85,16 @@ def load_app(
         what = f"no {APP_FILE} in it" if folder.is_dir() else "no such directory"
         raise AppLoadError(f"There is no app at {folder}: {what}.", code="app_missing")
     has_disk = uses_disk(folder)
+    if in_tab:
+        place_stand_ins(folder)
+    if has_disk or in_tab:
+        watch_files()  # before the import, to see which files it opens as logs
     # A tab gets that module together with sqlite3, if its app needs them.
     if has_disk or absent or (in_tab and importlib.util.find_spec("ftweb.app.disk.setup")):
         from ftweb.app.disk import setup  # late: it imports sqlite3
 
         _use_own_packages(folder)
         setup.manage_connections()
-        if has_disk:
-            watch_files()  # to see which files the import opens as logs
         workspace = (
             setup.open_workspace_in_place(folder)
             if in_tab
@@ -97,13 +102,13 @@ def load_app(
                 folder, saved, outlined=outlined and has_disk, absent=absent
             )
         )
-        with _explaining_absence(absent):
+        with _explaining_absence(absent), refusing_unlisted_reads():
             server = _load_in(workspace, folder, web_app, migrates=not (outlined or in_tab))
         setup.commit_open_transactions(workspace)
     else:
+        plain = Workspace(folder, has_surroundings=True) if in_tab else None
         server = _load(folder)
-        if in_tab:
-            server.workspace = Workspace(folder)
+        server.workspace = plain
     if server.has_disk and not has_disk:
         raise AppLoadError(
             f"{path}: call server.database() and server.folder() in this file, and by these "
@@ -111,17 +116,24 @@ def load_app(
         )
     if server.workspace is not None:
         server.workspace.importing = False
-    if server.has_disk or (in_tab and server.web is not None):
-        watch_files()
     return server
+
+
+def watch_writes(server: Server, take_writes: Callable[[], Iterable[Write]]) -> None:
+    """Give an app that was loaded ``in_tab`` its file system's reports, before it hosts."""
+    assert server.workspace is not None
+    server.workspace.take_writes = take_writes
+    if not server.has_disk:
+        server.guard = DisklessGuard(server.workspace)
 
 
 def describe_absence(absent: Collection[str]) -> str:
     """Return a hint for an error that may come from files which a tab lacks."""
-    names = ", ".join([*absent][:_NAMED_FILES]) + " and others" * (len(absent) > _NAMED_FILES)
+    files = [name for name in absent if not name.endswith(STAND_IN)]
+    names = ", ".join(files[:_NAMED_FILES]) + " and others" * (len(files) > _NAMED_FILES)
     return (
-        f"Tabs do not get {names}. If the app needs a file, list it in {PART_OF_APP}, and see "
-        "that it is not hidden, in tests/ or web/, or in not-for-tabs.txt."
+        f"Tabs do not get {names}. If the app needs one, add its path to {PART_OF_APP} as a line, "
+        "and see that it is not hidden, in tests/ or web/, or in not-for-tabs.txt."
     )
 
 
@@ -130,13 +142,22 @@ def _explaining_absence(absent: Collection[str]) -> Iterator[None]:
     try:
         yield
     except AppLoadError as error:
-        named = [name for name in absent if Path(name).name in error.message]
+        named = [name for name in absent if _names_file(error.message, Path(name).name)]
         if "OperationalError" in error.message:  # SQLite does not say which file it has missed
             named = named or list(absent)
-        if not named:
+        if not named or isinstance(error.__cause__, UnlistedFileError):
             raise
         message = f"{error.message.rstrip('.')}. {describe_absence(named)}"
         raise AppLoadError(message, code=error.code) from error.__cause__
+
+
+def _names_file(message: str, name: str) -> bool:
+    """Return whether an error is about a file or folder of this name.
+
+    That excludes the place of the error, as in ``app.py:8``, and a folder's name as a plain word.
+    """
+    before = r"(?<![\w.-])" if "." in name else r"""(?<=['"/\\])"""
+    return re.search(rf"{before}{re.escape(name)}(?![\w-]|\.\w|:\d)", message) is not None
 
 
 def uses_disk(directory: Path) -> bool:
@@ -192,7 +213,11 @@ def _load_in(
     finally:
         IMPORTING.reset(token)
     for name in server.folders:
-        if (code := next((folder / name).rglob("*.py"), None)) is not None:
+        # In the project, and not in its copy, where a visitor's upload may have that name.
+        code = folder / name / "__init__.py"
+        if (module := _find_imported_file(workspace.root / name)) is not None:
+            code = folder / module.relative_to(workspace.root)
+        if code.is_file():
             raise AppLoadError(
                 f"{code} is in the folder {name}, which tabs do not have when they import the app. "
                 f"Give {'--folder' if web_app else 'server.folder()'} one that holds only data."
@@ -201,12 +226,21 @@ def _load_in(
     return server
 
 
+def _find_imported_file(folder: Path) -> Path | None:
+    """Return a file in a folder that has been imported. Other Python there may be an upload."""
+    files = (
+        getattr(module, "__dict__", {}).get("__file__") for module in sys.modules.copy().values()
+    )
+    imported = (Path(one) for one in files if isinstance(one, str) and one.startswith(str(folder)))
+    return next((one for one in imported if one.is_relative_to(folder)), None)
+
+
 def _load_web_app(web_app: WebApp, folder: Path, *, migrates: bool) -> Server:
     from ftweb.app.api.mounting import mount_web_app  # late: other apps' tabs lack it
 
     with _importing(folder, folder):
         server = mount_web_app(web_app, folder, migrates=migrates)
-    server.directory = folder
+    server.directory, server.is_web_app = folder, True
     return server
 
 

@@ -18,6 +18,7 @@ from urllib.parse import urlencode
 
 from ftweb.app.api import django_site
 from ftweb.app.api.server import Server
+from ftweb.app.disk.paths import find_database_file
 from ftweb.app.web_app import MANAGE, WebApp, is_in_memory
 from ftweb.errors import AppLoadError
 
@@ -44,7 +45,7 @@ def mount_web_app(web_app: WebApp, root: Path, *, migrates: bool) -> Server:
         django_site.adapt_at_setup(server, root)
     app = django_site.load_by_manage_py() if is_managed else _find_target(web_app.target, root)
     if django_site.is_set_up():
-        app = django_site.finish(app, migrates=migrates)
+        django_site.finish(migrates=migrates)
     _adapt_flask(app, server, root, migrates=migrates)
     server.mount(app, kind="wsgi" if is_managed else None)
     return server
@@ -111,7 +112,7 @@ def _adapt_flask(app: Any, server: Server, root: Path, *, migrates: bool) -> Non
                     "Give it a sqlite:/// address, with --env if it reads that from a variable."
                 )
             if url.database and not is_in_memory(f"{url.database}?{urlencode(url.query)}"):
-                server.database(url.database.removeprefix("file:"))
+                server.database(find_database_file(url.database) or url.database)
         migration = extensions.get("migrate")
         if migrates and engines and migration and (root / migration.directory).is_dir():
             tables = importlib.import_module("sqlalchemy").inspect(engines[0]).get_table_names()

@@ -26,6 +26,7 @@ import time
 import unicodedata
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
+from contextvars import ContextVar
 from pathlib import Path
 from random import Random
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple, Protocol, cast
@@ -34,7 +35,8 @@ from ftweb.app.api.group import Group
 from ftweb.app.api.hashing import Hasher
 from ftweb.app.api.hooks import Handler, Hooks, every_milliseconds, milliseconds, name_of
 from ftweb.app.api.messages import TYPE, MessageHandler, Source
-from ftweb.app.api.transaction import CURRENT, ON_DEMAND, Transaction
+from ftweb.app.api.transaction import CURRENT, ON_DEMAND, Transaction, Undone
+from ftweb.app.disk.diskless import DirectoryComparer, DisklessGuard
 from ftweb.app.disk.workspace import IMPORTING, Workspace
 from ftweb.app.machine.agenda import Agenda
 from ftweb.app.state import payload
@@ -59,6 +61,9 @@ HTTP_VIEW: Final = f"{HTTP_CLIENT}view "
 """The same for a route that has VIEW_SECONDS."""
 
 NOT_ASYNC: Final = 'With replication="active" a handler cannot be async: consensus waits for it.'
+
+_READ_OUT_OF_TURN: Final[ContextVar[tuple[Json] | None]] = ContextVar("read", default=None)
+"""The state that a route has last read, if others did not have to wait for it then."""
 
 
 class Committed(Protocol):
@@ -86,7 +91,9 @@ class Server:
         handler: the function that :meth:`on_receive` decorates, if any.
         databases, folders: the declared paths, from the app's directory. Folders end in ``/``.
         atomic_requests: False if routes follow gunicorn's rules (:meth:`database`).
+        is_web_app: it has no ``app.py`` (:mod:`ftweb.app.web_app`); set by the loader.
         workspace: the app's real files; set by the loader.
+        guard: watches those on a host, if the app has no disk; set by the loader.
         directory: the working directory for the app's functions; None leaves it as it is.
         web: the ASGI or WSGI application that answers HTTP; None until :meth:`mount` is used.
         replicates_http: whether requests to it go through the log when they may change something.
@@ -136,7 +143,10 @@ class Server:
         self.databases: list[str] = []
         self.folders: list[str] = []
         self.atomic_requests = True
+        self._undoes_commits = False
+        self.is_web_app = False
         self.workspace: Workspace | None = None
+        self.guard: DisklessGuard | DirectoryComparer | None = None
         self.web: Any = None
         self.web_kind: str | None = None
         self.hasher: Hasher | None = None
@@ -417,32 +427,47 @@ class Server:
             )
         self.web, self.web_kind = app, kind
 
-    def database(self, path: str | os.PathLike[str], *, atomic_requests: bool = True) -> None:
+    def database(
+        self, path: str | os.PathLike[str], *, atomic_requests: bool | None = None
+    ) -> None:
         """Replicate a SQLite database, which the app opens as usual. Call this in ``app.py``.
 
-        What a route, handler or job commits takes effect with its state changes and its reply, or
-        not at all. If the file comes with the app, it is the first content. It is never changed.
+        What a route commits stays, whatever its status. A handler or job that fails changes
+        nothing. If the file comes with the app, it is the first content. It is never changed.
         See ``docs/reference/databases.md``.
 
         Args:
             path: the file, from the app's directory.
-            atomic_requests: False makes all of the app's routes behave as under gunicorn. What one
-                has committed stays, whatever its status. It has 30 s, and timers work.
+            atomic_requests: holds for all of the app's routes. With True, one that fails loses its
+                commits too. With False they behave as under gunicorn: one that fails keeps even its
+                changes of the state, each has 30 s, and timers work.
 
         Raises:
             ValueError: the path is not inside the app's directory, or replication is active.
         """
         self._declare(self.databases, path, "database")
-        self.atomic_requests &= bool(atomic_requests)
+        self._choose_rule(atomic_requests)
 
-    def folder(self, path: str | os.PathLike[str], *, atomic_requests: bool = True) -> None:
+    def folder(self, path: str | os.PathLike[str], *, atomic_requests: bool | None = None) -> None:
         """Replicate a folder, such as one for uploads, in the same way as a :meth:`database`.
 
         Raises:
             ValueError: the path is not inside the app's directory, or replication is active.
         """
         self._declare(self.folders, path, "folder")
-        self.atomic_requests &= bool(atomic_requests)
+        self._choose_rule(atomic_requests)
+
+    def _choose_rule(self, atomic_requests: bool | None) -> None:
+        if atomic_requests is not None:
+            self.atomic_requests &= bool(atomic_requests)
+            self._undoes_commits = True
+
+    @property
+    def undone_at_failure(self) -> Undone:
+        """What a route loses if it raises, or answers with a status of 400 or more."""
+        if not self.atomic_requests:
+            return "nothing"
+        return "everything" if self._undoes_commits else "all but files"
 
     def _declare(self, names: list[str], path: str | os.PathLike[str], what: str) -> None:
         if self.replication == "active":
@@ -481,9 +506,19 @@ class Server:
 
         Raises:
             TypeError, ValueError, LimitError: the value is not JSON, or too large.
-            FtwebError: no handler is running.
+            FtwebError: no handler is running. Or a route has read the state without keeping others
+                waiting, and they have changed it since.
         """
-        self._require_transaction("commit_state()").commit_state(value, limit=self.state_limit)
+        transaction = self._require_transaction("commit_state()")
+        read = None if self._running_transaction() else _READ_OUT_OF_TURN.get()
+        if read is not None and not payload.same(read[0], transaction.recorder.root):
+            raise FtwebError(
+                "The state has changed since get_state(), and commit_state() would undo that. "
+                "Read and change it inside `with server.change() as state:`.",
+                code="handler_failed",
+            )
+        transaction.commit_state(value, limit=self.state_limit)
+        _READ_OUT_OF_TURN.set(None)
 
     def move(self, source: str, target: str) -> None:
         """Move a value of any size within the state. Both are JSON Pointers, such as ``/polls``.
@@ -535,7 +570,10 @@ class Server:
         this returns the state last committed here, or the initial state.
         """
         if (transaction := self._current_transaction()) is None:
+            if ON_DEMAND.get() is not None:
+                _READ_OUT_OF_TURN.set((payload.clone(self._committed.state),))
             return payload.clone(self._committed.state)
+        _READ_OUT_OF_TURN.set(None)
         return payload.clone(transaction.recorder.check_whole(transaction.recorder.root))
 
     def time(self) -> float:
@@ -632,8 +670,8 @@ class Server:
 
     @property
     def has_disk(self) -> bool:
-        """Whether the app has declared a database or a folder."""
-        return bool(self.databases or self.folders)
+        """Whether the app has declared a database or a folder. A web app counts as if it had."""
+        return bool(self.databases or self.folders or self.is_web_app)
 
     @property
     def handler_names(self) -> list[str]:

@@ -18,7 +18,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, Final
+from typing import Any, Final, Literal
 
 from ftweb.app.api.messages import Source
 from ftweb.app.commands import Job, Outgoing, Regrouping
@@ -46,6 +46,9 @@ from ftweb.raft.types import Json
 
 SEEDS: Final = 2**53
 """The number of seeds: one for each result of ``random()``. All are safe integers in JSON."""
+
+type Undone = Literal["everything", "all but files", "nothing"]
+"""What an undo drops. The files are the app's databases and folders."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -349,9 +352,11 @@ class Transaction:
             self.disk.accept_changes()
             self.disk = None
 
-    def undo(self) -> None:
-        """Drop all changes, messages and jobs. The transaction stays open."""
-        if self.disk is not None:
+    def undo(self, what: Undone = "everything") -> None:
+        """Drop the changes, messages and jobs. The transaction stays open."""
+        if what == "nothing":
+            return
+        if self.disk is not None and what == "everything":
             self.disk.undo()
         self.recorder.rollback()
         self.outbox.clear()

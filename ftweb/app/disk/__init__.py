@@ -18,13 +18,19 @@ The modules are:
 - ``workspace``: the real files: who may use them, finding their changes, and undoing those
 - ``writes``: the file system's reports of what has changed
 - ``undeclared``: the other files in the app's directory, which are not replicated
+- ``diskless``: the same rule for an app that has no database or folder
+- ``names``: which file names every machine's disk can hold
+- ``aliases``: saved files with other names, on a disk that cannot
 - ``parking``: removing files that the app may still have open
 - ``path_list``: reading ``part-of-app.txt`` and similar lists
+- ``stand_ins``: the error for reading a file that is not listed there
+- ``late_clean_up``: keeping an ended host's finalizers away from the user's files
 - ``btree``: reading rows straight from a database's pages
 
 The following modules need ``sqlite3``. Most tabs do not load that, so they are imported late:
 
 - ``setup``: the files that the app's import finds, and those that it leaves
+- ``first_content``: the project's own files that a database or a folder begins with
 - ``connections``: what ``sqlite3.connect`` returns for the app's files
 - ``apsw_connections``: the same for the apsw library
 - ``held_threads``: keeping an import's threads away from databases, outside tabs

@@ -36,10 +36,9 @@ def install() -> None:
 def _adopt(connection: Any) -> None:
     if connection.filename and (found := locate(connection.filename)) is not None:
         workspace, name = found
-        if workspace.importing or workspace.has_declared_files:
-            with suppress(apsw.Error):  # the app's first statement gets the error
-                _REAL_CURSOR(connection).execute(OUR_PRAGMAS).fetchall()
-            connection.cursor_factory = ConnectionGuard(connection, workspace, name)
+        with suppress(apsw.Error):  # the app's first statement gets the error
+            _REAL_CURSOR(connection).execute(OUR_PRAGMAS).fetchall()
+        connection.cursor_factory = ConnectionGuard(connection, workspace, name)
 
 
 class ConnectionGuard:

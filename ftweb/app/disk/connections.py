@@ -7,26 +7,27 @@
 - A cursor with unread rows holds a lock. So its rows are read into memory before another request
   runs, and before another connection writes: under a write-ahead log it would not be in the way.
 - A connection is read-only unless its caller is the workspace's owner.
-- In an app that declares no database or folder, a connection writes freely, and the app is warned.
 """
 
 from __future__ import annotations
 
-import os
 import re
 import sqlite3
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import cache
 from itertools import islice
 from typing import Any, ClassVar, Final, Self
-from urllib.parse import unquote, urlsplit
 from weakref import WeakSet
 
+from ftweb.app.disk.aliases import redirect
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed
+from ftweb.app.disk.paths import FILE_EVENT, find_database_file
 from ftweb.app.disk.raw_connections import DROP_CACHES
 from ftweb.app.disk.undeclared import advise_database
 from ftweb.app.disk.workspace import READ_ONLY_ERROR, Workspace, locate
+from ftweb.app.disk.writes import TOOL_FOLDERS
 from ftweb.limits import UNREAD_ROWS
 
 _REAL_CONNECT: Final[Callable[..., Any]] = sqlite3.connect
@@ -43,6 +44,12 @@ MANAGED_PRAGMA: Final = re.compile(
 )
 
 READING: Final = re.compile(r"\s*select\b[^;]*;?\s*\Z", re.IGNORECASE)
+
+_NAMES_FILE: Final = re.compile(
+    r"""(?:^|;)\s*(?:attach(?:\s+database)?|vacuum(?:\s+\S+)?\s+into)\s*"""
+    r"""(?:(['"])((?:\1\1|(?!\1).)*)\1|\?|[:@$](\w+))""",
+    re.IGNORECASE,
+)
 
 OUR_PRAGMAS: Final = "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF"
 
@@ -72,7 +79,8 @@ def connect(database: Any, *more: Any, **options: Any) -> Any:
     arguments = dict(zip(_PARAMETERS, more, strict=False)) | options
     for wait in before_use:  # first: after an import, a relative path leads into the project
         wait()
-    if (found := locate(_path_of(database))) is None:
+    database = redirect(database)
+    if (found := locate(find_database_file(database))) is None:
         return _REAL_CONNECT(database, *more, **options)
     if not isinstance(arguments.get("factory", object), type):
         # No class can be mixed into what a function makes. The file system still sees its writes.
@@ -90,16 +98,6 @@ def connect(database: Any, *more: Any, **options: Any) -> Any:
     if autocommit != sqlite3.LEGACY_TRANSACTION_CONTROL:
         connection.autocommit = autocommit
     return connection
-
-
-def _path_of(database: Any) -> str | None:
-    """Return the file that a path or a ``file:`` URI names. None for a database in memory."""
-    path = os.fsdecode(database)
-    if path.startswith("file:"):
-        parts = urlsplit(path)
-        path = "" if re.search("mode=memory|vfs=memdb", parts.query) else unquote(parts.path)
-        path = re.sub("^/(?=[A-Za-z]:)", "", path)
-    return None if path in ("", ":memory:") else path
 
 
 @cache
@@ -126,6 +124,16 @@ def disarm_pragmas(sql: Any) -> Any:
     )
 
 
+def _announce_files(sql: str, parameters: Any = ()) -> None:
+    """Raise :data:`FILE_EVENT` for ``ATTACH`` and ``VACUUM INTO``, which Python does not audit."""
+    if "tach" not in (lowered := sql.lower()) and "vacuum" not in lowered:
+        return
+    for quote, literal, parameter in _NAMES_FILE.findall(sql):
+        with suppress(LookupError, TypeError):  # SQLite says what is wrong with the parameters
+            key = parameter if isinstance(parameters, dict) else 0
+            sys.audit(FILE_EVENT, literal.replace(quote * 2, quote) if quote else parameters[key])
+
+
 class Connection(sqlite3.Connection):
     """A connection that asks its workspace before each statement.
 
@@ -147,7 +155,7 @@ class Connection(sqlite3.Connection):
         self.__blobs: WeakSet[sqlite3.Blob] = WeakSet()
         self.__read_only = False
         self.__advice = "" if workspace.is_declared(name) else advise_database(workspace.root, name)
-        self.__changes_at_commit = self.__changes_seen = 0
+        self.__changes_at_commit = 0
         with suppress(sqlite3.DatabaseError):  # the app's first statement gets the error
             sqlite3.Cursor(self).executescript(pragmas or OUR_PRAGMAS)
 
@@ -161,14 +169,15 @@ class Connection(sqlite3.Connection):
             wait()
         if (workspace := self.__workspace) is None:  # the app's __init__ is running
             return ""
-        if not (workspace.importing or workspace.has_declared_files):  # all its files are scratch
+        if workspace.is_diskless:  # its writes are judged when the request ends
             return ""
         refusal = ""
         for name in (*self.__attached, self.__name):
             if workspace.importing or workspace.undeclared.is_temporary(name):
                 continue
             if not workspace.is_declared(name):
-                if not is_listed(name, workspace.listed_paths):  # tabs are sent none of its rows
+                # Tabs are sent the rows of no other.
+                if not is_listed(name, (*workspace.listed_paths, *TOOL_FOLDERS)):
                     raise sqlite3.OperationalError(
                         f"{advise_database(workspace.root, name)}{_OR_LIST_IT}"
                     )
@@ -190,15 +199,6 @@ class Connection(sqlite3.Connection):
         if cursor is not None:
             self.__cursors.add(cursor)
         return refusal
-
-    def ftweb_warn_if_lost(self) -> None:
-        """After a statement, warn an app that declares nothing if it has changed rows."""
-        workspace = self.__workspace
-        if workspace is None or workspace.has_declared_files:
-            return
-        if self.total_changes != self.__changes_seen and not workspace.importing:
-            workspace.warn_once(advise_database(workspace.root, self.__name))
-        self.__changes_seen = self.total_changes
 
     def ftweb_note_attached(self) -> None:
         """Record which files of the app's directory are attached to this connection."""
@@ -307,6 +307,7 @@ class Cursor(sqlite3.Cursor):
         refusal, self.__buffered_rows = connection.ftweb_begin_statement(self), None
         if not READING.match(str(sql)):
             connection.ftweb_release_readers()
+            _announce_files(str(sql), *more)
         try:
             method(disarm_pragmas(sql), *more)
         except sqlite3.OperationalError as error:
@@ -315,7 +316,6 @@ class Cursor(sqlite3.Cursor):
             raise
         if "tach" in sql.lower():  # ATTACH or DETACH
             connection.ftweb_note_attached()
-        connection.ftweb_warn_if_lost()
         return self
 
     def execute(self, sql: str, parameters: Any = (), /) -> Self:

@@ -20,6 +20,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from ftweb.app.disk.names import check_new_names
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import DISK_BYTES, DISK_CHANGE_BYTES, DISK_FILES, DISK_NAME_BYTES
 
@@ -169,6 +170,10 @@ class DiskImage:
         """
         self._check_size_after({name: change.size for name, change in changes.items()})
         _check_write_limit(len(change.blocks) for change in changes.values())
+        # Only here: a log or a snapshot may have such names from before.
+        if new_names := [name for name in changes if name not in self.files]:
+            removed = {name for name, change in changes.items() if change.size is None}
+            check_new_names(new_names, self.files.keys() - removed)
         edits = []
         for name, change in changes.items():
             old, groups = self.read(name), []
@@ -300,8 +305,9 @@ def _check_write_limit(blocks: Iterable[int]) -> None:
     if (amount := BLOCK * sum(max(1, count) for count in blocks)) > DISK_CHANGE_BYTES:
         raise LimitError(
             f"One request may write {DISK_CHANGE_BYTES >> 20} MiB to databases and files, and this "
-            f"one wrote {amount} bytes. Nothing was changed. Write or delete in smaller steps. For "
-            "VACUUM or a large change, stop the app and use `ftweb database run`."
+            f"one wrote {amount} bytes. Nothing was changed. Upload smaller files, and write or "
+            "delete in smaller steps. For VACUUM or a large change, stop the app and use "
+            "`ftweb database run`."
         )
 
 

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import unicodedata
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from pathlib import PurePosixPath
 from typing import Final
 
 PART_OF_APP: Final = "part-of-app.txt"
-"""Lists what phones get, although it may look like data."""
+"""Lists what hosts get besides the app's code, templates and pages."""
 
 ONLY: Final = "only:"
-"""A line in that list, which says that phones get nothing else."""
+"""A line in that list, which says that hosts get nothing else."""
+
+STAND_IN: Final = ".ftweb-unlisted"
+"""Ends the name of an empty file in a bundle, which stands in for one that is not listed."""
 
 
 def parse_paths(content: bytes) -> list[str]:
@@ -26,6 +29,16 @@ def is_listed(name: str, paths: Iterable[str]) -> bool:
     """Return whether a file is one of these paths, or is in one of these folders."""
     name = unicodedata.normalize("NFC", name)  # macOS may store an accent apart from its letter
     return any(f"{name}/".startswith(f"{path}/") for path in paths)
+
+
+def is_named(name: str, paths: Collection[str]) -> bool:
+    """Return whether a file is itself one of these paths."""
+    return unicodedata.normalize("NFC", name) in paths
+
+
+def advise_listing(name: str) -> str:
+    """Return a sentence that names the line with which hosts get a file."""
+    return f"If the app needs it, add this line to {PART_OF_APP}, in the app's folder: {name}"
 
 
 def is_path(line: str) -> bool:

@@ -12,14 +12,17 @@ import tempfile
 import weakref
 from collections.abc import Collection
 from contextlib import ExitStack, suppress
+from functools import partial
 from pathlib import Path
 
 import msgspec
 
 from ftweb.app.disk import connections, schema
+from ftweb.app.disk.first_content import copy_missing_content
 from ftweb.app.disk.image import DiskImage
-from ftweb.app.disk.path_list import PART_OF_APP, is_listed, is_path, parse_paths
-from ftweb.app.disk.workspace import Workspace, write_file
+from ftweb.app.disk.path_list import PART_OF_APP, STAND_IN, is_listed, is_path, parse_paths
+from ftweb.app.disk.stand_ins import place_stand_ins
+from ftweb.app.disk.workspace import COPY_PREFIX, Workspace, write_file
 from ftweb.app.disk.writes import SIDE_FILES, TOOL_FOLDERS
 from ftweb.app.web_app import WEB_APP_FILE, read_web_app
 from ftweb.errors import AppLoadError
@@ -38,7 +41,7 @@ def manage_connections() -> None:
 def open_workspace_in_place(directory: Path) -> Workspace:
     """Return a workspace in the app's directory itself. This is for a tab, which has a copy."""
     _expand_outlines(directory)
-    workspace = Workspace(directory)
+    workspace = Workspace(directory, has_surroundings=True)
     _allow_reading(workspace, _read_part_of_app(directory))
     return workspace
 
@@ -54,12 +57,12 @@ def open_workspace_in_copy(
         directory: the app's directory.
         saved: files from earlier runs, which replace those that come with the app.
         outlined: leave out the databases' rows, as in a tab (:mod:`ftweb.app.disk.schema`).
-        absent: files to leave out, and folders with a slash at the end.
+        absent: files to leave out, folders with a slash at the end, and the markers of stand-ins.
 
     Raises:
         AppLoadError: the app cannot be copied.
     """
-    top = tempfile.mkdtemp(prefix="ftweb-")
+    top = tempfile.mkdtemp(prefix=COPY_PREFIX)
     root = Path(top, directory.resolve().name)
     try:
         with ExitStack() as on_failure:
@@ -67,9 +70,13 @@ def open_workspace_in_copy(
             listed = _read_part_of_app(directory)
             _copy_app(directory, root, listed, absent, outlined=outlined)
             # Only now, since whatever is opened in a workspace counts as opened by the app.
-            workspace = Workspace(root)
+            workspace = Workspace(root, has_surroundings=True)
             weakref.finalize(workspace, on_failure.pop_all().close)
         _allow_reading(workspace, listed)
+        workspace.origin = origin = directory.resolve()
+        if not outlined:
+            live = () if saved is None else saved.files.keys()
+            workspace.on_declare = partial(copy_missing_content, origin, workspace.root, live)
         if saved is not None:
             _restore_saved_files(saved, workspace)
     except OSError as error:
@@ -97,6 +104,10 @@ def _copy_app(
                 copy = Path(shutil.copyfile(path, target / path.name))
                 if may_run := path.stat().st_mode & 0o111:
                     copy.chmod(copy.stat().st_mode | may_run)
+    for name in absent:
+        if name.endswith(STAND_IN) and (root / name).parent.is_dir():
+            (root / name).touch()
+    place_stand_ins(root)
     if (web_app := read_web_app(directory)) is not None:
         (root / WEB_APP_FILE).write_bytes(msgspec.json.encode(web_app))
     _expand_outlines(root)  # the app may have come from a tab
@@ -140,13 +151,14 @@ def _restore_saved_files(saved: DiskImage, workspace: Workspace) -> None:
     root, folders = workspace.root, [name for name in saved.files if name.endswith("/")]
     for name in folders:
         shutil.rmtree(root / name, ignore_errors=True)
+    workspace.aliases.choose(saved.files.keys() - saved.databases)
     for name, file in saved.files.items():
         if name in saved.databases:
             for side in SIDE_FILES:
                 (root / f"{name}{side}").unlink(missing_ok=True)
             write_file(root, name, file)
         else:
-            with suppress(OSError):  # Windows refuses some names; such a file stays as it is saved
+            with suppress(OSError):  # Windows refuses long paths; such a file stays as it is saved
                 write_file(root, name, file)
     workspace.folders, workspace.databases = folders, saved.databases
     workspace.restored = workspace.read_folders()

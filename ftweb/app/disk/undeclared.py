@@ -1,4 +1,4 @@
-"""Tracks writes to the files in an app's directory that it has not declared.
+"""Tracks writes to the files in and around an app's directory that it has not declared.
 
 These files are not replicated, so the next host will not have them. A request may therefore create
 one only as scratch, and must remove it again. Log files are the exception: apps have always written
@@ -56,6 +56,10 @@ def advise_folder(root: Path, name: str) -> str:
     folder, how = name.rpartition("/")[0], "Add"
     if not folder:
         folder, how = "files", "Put it into a folder, and add"
+    elif name.startswith("../"):
+        folder = folder.replace("../", "").partition("/")[0]
+        folder = "files" if why_not_declarable(root, folder) else folder
+        how = f"Move its folder into the project, as {folder}/ (for Django: MEDIA_ROOT), and add"
     elif why_not_declarable(root, folder) or any((root / folder).rglob("*.py")):
         folder, how = "files", f"{folder}/ cannot be kept, so put it into another folder, and add"
     return (
@@ -80,7 +84,7 @@ class UndeclaredFiles:
         self._root = root
         self._originals: dict[str, bytes] = {}
         """The content to restore, for files that can change without the audit hook seeing it:
-        SQLite files, and files that are open since the start."""
+        SQLite files, and files that are open since the start. Without a disk, for all."""
         self._has_searched = False
         self._changed: set[str] = set()
         self._new: set[str] = set()
@@ -97,6 +101,17 @@ class UndeclaredFiles:
         elif kind == "create" and name not in self._changed:
             self._new.add(name)
         self._changed.add(name)
+
+    def expect_change(self, name: str) -> None:
+        """Prepare to judge and undo a write that Python is about to make."""
+        path = self._root / name
+        if name in self.logs or name in self._changed:
+            return
+        if has_content(path) and name not in self._new:
+            with suppress(OSError):
+                self._originals[name] = path.read_bytes()
+        if name.startswith("../"):  # only a tab's file system reports those
+            self.record("write" if has_content(path) else "create", name)
 
     def is_temporary(self, name: str) -> bool:
         """Return whether :mod:`tempfile` has named this path, or a folder above it."""

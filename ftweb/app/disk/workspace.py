@@ -7,7 +7,8 @@ Three terms are used here:
 - The *baseline* is the bytes that the files had when the owner began. Changes are found by
   comparing with it, and undone by writing it back.
 - A *loss* is a write that cannot be replicated, such as one to a file that the app has not
-  declared. The next host would lack it, so its request fails.
+  declared. The next host would lack it, so its request fails. That also holds for the
+  *surroundings*: the files outside the app's directory that go when the host does.
 
 Writes are noticed in two ways. An audit hook sees the paths that Python is about to change, and
 refuses most losses at once. Afterwards the file system reports what has changed, whichever library
@@ -24,10 +25,10 @@ An undo must also reach SQLite's connections, or one would bring back an undone 
 
 from __future__ import annotations
 
-import logging
 import os
 import shutil
 import sys
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
@@ -37,8 +38,12 @@ from typing import Any, Final, Protocol
 from weakref import WeakValueDictionary
 
 from ftweb.app.disk import image
+from ftweb.app.disk.aliases import FileAliases
 from ftweb.app.disk.image import BLOCK, DiskImage, FileChange
+from ftweb.app.disk.names import fold_name, leads_to_twin
 from ftweb.app.disk.parking import ParkedFiles
+from ftweb.app.disk.paths import find_database_file, tidy_path
+from ftweb.app.disk.stand_ins import remove_stand_ins
 from ftweb.app.disk.undeclared import UndeclaredFiles, advise_folder, why_not_declarable
 from ftweb.app.disk.writes import SIDE_FILES as SIDE_FILES
 from ftweb.app.disk.writes import (
@@ -49,11 +54,10 @@ from ftweb.app.disk.writes import (
     has_content,
     is_bytecode,
     is_sqlite_file,
+    is_system_file,
     may_be_sqlite_file,
     strip_side_suffix,
 )
-
-_log = logging.getLogger(__name__)
 
 CALLER: Final[ContextVar[object]] = ContextVar("ftweb_disk_user", default=None)
 """The transaction, route or reader for which the code in this context runs. That code may write
@@ -81,12 +85,22 @@ _ORPHANED_ERROR: Final = (
     "to it."
 )
 
-_LOGGERS: Final = ("logging", "loguru")
+_TWIN_ERROR: Final = (
+    "This machine's disk takes %s for another file, whose name differs only in case or in how an "
+    "accent is encoded. Give the file another name."
+)
 
-_TEMPFILE_EVENTS: Final = ("tempfile.mkstemp", "tempfile.mkdtemp")
+_BYPASS_ERROR: Final = (
+    "This machine's disk cannot hold the name %s, so only Python's usual functions reach that "
+    "file. Rename it with os.rename()."
+)
 
-_PATH_ARGUMENTS: Final = {
-    **dict.fromkeys(_TEMPFILE_EVENTS, (0,)),
+LOGGERS: Final = ("logging", "loguru")
+
+TEMPFILE_EVENTS: Final = ("tempfile.mkstemp", "tempfile.mkdtemp")
+
+PATH_ARGUMENTS: Final = {
+    **dict.fromkeys(TEMPFILE_EVENTS, (0,)),
     **dict.fromkeys(("open", "os.mkdir", "os.remove", "os.rmdir"), (0,)),
     **dict.fromkeys(("os.truncate", "os.utime", "shutil.rmtree"), (0,)),
     "os.rename": (0, 1),
@@ -95,7 +109,10 @@ _PATH_ARGUMENTS: Final = {
 }
 """For each audit event, the positions of the arguments that are paths which may change."""
 
-_WRITE_FLAGS: Final = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
+WRITE_FLAGS: Final = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
+
+COPY_PREFIX: Final = "ftweb-copy-"
+"""Begins the name of the temporary folder that holds a copy of an app's directory."""
 
 _workspaces: Final[WeakValueDictionary[str, Workspace]] = WeakValueDictionary()
 """All workspaces of this process, by their ``prefix``."""
@@ -142,10 +159,13 @@ class Sharing:
 class Workspace:
     """The real files of one imported app.
 
-    A file's *name* is its path from ``root``, with forward slashes.
+    A file's *name* is its path from ``root``, with forward slashes. In the surroundings it begins
+    with ``../``. ``has_surroundings`` says that the folder above ``root`` is ftweb's, or a tab's.
 
     Attributes:
         root: the app's directory in a tab, and a temporary copy of it elsewhere.
+        origin: the directory of which ``root`` is a temporary copy. None in a host.
+        on_declare: called with the name of each new database or folder.
         databases, folders: the declared names. A folder's name ends in ``/``.
         listed_paths: the paths in ``part-of-app.txt``, whose content every tab has.
         importing: whether the app's import, or its start-up on the laptop, is running.
@@ -157,11 +177,15 @@ class Workspace:
         take_writes: returns the file system's reports since the last call. Without it they are
             scanned for.
         undeclared: the other files in the directory.
+        aliases: where the files are whose names this disk cannot hold.
         sharing: how threads get the files.
+        is_diskless: the app has no disk, and is judged afterwards (:mod:`ftweb.app.disk.diskless`).
     """
 
-    def __init__(self, root: Path) -> None:
+    def __init__(self, root: Path, *, has_surroundings: bool = False) -> None:
         self.root = root.resolve()
+        self.origin: Path | None = None
+        self.on_declare: Callable[[str], None] = lambda _: None
         self.databases: list[str] = []
         self.folders: list[str] = []
         self.importing = True
@@ -173,7 +197,9 @@ class Workspace:
         self.connections: WeakValueDictionary[int, ManagedConnection] = WeakValueDictionary()
         self.take_writes: Callable[[], Iterable[Write]] | None = None
         self.undeclared = UndeclaredFiles(self.root)
+        self.aliases = FileAliases(self.root)
         self.sharing = Sharing()
+        self.is_diskless = False
         self._scanner = Scanner(self.root)
         self._touched: set[str] = set()
         """The paths in the declared folders that may have changed."""
@@ -189,9 +215,29 @@ class Workspace:
         self._loss = ""
         self._change_counter = 1 << 24
         """The counter that a database got in the latest undo."""
-        self._is_audit_suspended = self._has_warned = False
+        self._is_audit_suspended = False
         self.prefix = os.path.normcase(f"{self.root}{os.sep}")
+        self._surroundings = os.path.normcase(self.root.parent).rstrip(os.sep) + os.sep
+        self._has_surroundings = has_surroundings
+        self._outside_folders: tuple[str, ...] = ()
         _workspaces[self.prefix] = self
+
+    def refuse_writes_to(self, folder: str | os.PathLike[str]) -> None:
+        """Count a folder among the surroundings, wherever it is, since it is meant for data."""
+        absolute = Path(tidy_path(self.root / folder))
+        if not self.root.is_relative_to(absolute):
+            self._outside_folders += (os.path.normcase(f"{absolute}{os.sep}"),)
+
+    def name_in_surroundings(self, absolute: str) -> str | None:
+        """Return the name of a path outside the root, unless it is scratch or outlasts the host."""
+        path, top = os.path.normcase(absolute), self._surroundings
+        for folder in self._outside_folders:
+            if path.startswith(folder):
+                return f"../{Path(folder).name}/{absolute[len(folder) :].replace(os.sep, '/')}"
+        if not (self._has_surroundings and path.startswith(top)) or path + os.sep == self.prefix:
+            return None
+        name = "../" + absolute[len(top) :].replace(os.sep, "/")
+        return None if is_system_file(name) else name
 
     def declare(self, path: str | os.PathLike[str], *, folder: bool) -> str:
         """Add a database or a folder to those that are replicated, and return its name.
@@ -200,7 +246,7 @@ class Workspace:
             ValueError: this path cannot be replicated.
         """
         text = os.fsdecode(path)
-        absolute = (self.root / text).resolve()
+        absolute = Path(tidy_path((self.root / text).resolve()))
         name = absolute.relative_to(self.root).as_posix() if self.root in absolute.parents else ""
         why = why_not_declarable(self.root, name)
         if not why and absolute.exists() and absolute.is_dir() != folder:
@@ -209,15 +255,14 @@ class Workspace:
             raise ValueError(
                 f"{text!r} cannot be the app's {'folder' if folder else 'database'}: {why}."
             )
+        remove_stand_ins(absolute)
         (absolute if folder else absolute.parent).mkdir(parents=True, exist_ok=True)
         names, name = (self.folders, f"{name}/") if folder else (self.databases, name)
         if name not in names:
             names.append(name)
+            with self._suspend_audit():
+                self.on_declare(name)
         return name
-
-    @property
-    def has_declared_files(self) -> bool:
-        return bool(self.databases or self.folders)
 
     def is_declared(self, name: str) -> bool:
         """Return whether a path is a declared database, or is in a declared folder."""
@@ -269,6 +314,8 @@ class Workspace:
             if not writes or is_bytecode(name) or name in self.undeclared.logs:
                 return
             self.sharing.borrow_for_file(name)
+        elif name.startswith("../") and CALLER.get() is None:
+            return  # ftweb has files of its own there
         if self._is_audit_suspended:
             return
         if self.importing:
@@ -283,20 +330,31 @@ class Workspace:
                 raise PermissionError(READ_ONLY_ERROR % name)
             if event in ("os.link", "os.symlink"):
                 raise PermissionError(f"{name} would be a link, and only files can be kept.")
+            self._refuse_twin(name, writes=writes)
             if writes:
                 self._touched.add(name)
                 self._announced.add(name)
-        elif event in _TEMPFILE_EVENTS and self.has_declared_files:
+        elif event in TEMPFILE_EVENTS:
             self.undeclared.temporary.add(name)
         elif writes and event != "os.mkdir" and not is_bytecode(name):
             self._check_undeclared(name)
+
+    def _refuse_twin(self, name: str, *, writes: bool) -> None:
+        """Keep a name from reaching another file's bytes, as it would on Windows and macOS."""
+        if self.baseline is not None and leads_to_twin(self.root, name, self.baseline.files):
+            if not writes:
+                raise FileNotFoundError(_TWIN_ERROR % name)
+            # mkdir(exist_ok=True) and Django's search for a free name expect the disk's own error.
+            kind = FileExistsError if (self.root / name).exists() else PermissionError
+            raise kind(_TWIN_ERROR % name)
 
     def _check_undeclared(self, name: str) -> None:
         """Refuse a direct write outside the declared folders, unless the file may be scratch."""
         if name in self.databases:
             raise PermissionError(_ONLY_SQL_ERROR % name)
-        if not self.has_declared_files:
-            self.warn_once(advise_folder(self.root, name))
+        if self.is_diskless:
+            with self._suspend_audit():
+                self.undeclared.expect_change(name)
             return
         if self.baseline is not None:
             self._collect_writes()  # a library may have just made the file
@@ -317,15 +375,6 @@ class Workspace:
         with self._suspend_audit():
             for name in self._parked.unpark_written():
                 self._loss = _ORPHANED_ERROR % name
-
-    def warn_once(self, text: str) -> None:
-        """Log a warning, unless this workspace has logged one before.
-
-        An app that declares nothing is only warned, since what it writes may be scratch files.
-        """
-        if not self._has_warned:
-            self._has_warned = True
-            _log.warning("%s", text)
 
     def end_transactions(self) -> None:
         """Roll back what the app has not committed, as closing its connections would."""
@@ -352,8 +401,13 @@ class Workspace:
                 self._record_writes(self._scanner.scan(self.databases, watched))
 
     def _record_writes(self, writes: Iterable[Write]) -> None:
-        for kind, name, start, end in writes:
-            if kind == "orphan":
+        for kind, real, start, end in writes:
+            name = self.aliases.to_saved(real)
+            if self.aliases.is_bypassed(real):
+                if kind != "remove":
+                    self._loss = _BYPASS_ERROR % name
+                    self.aliases.remove_bypassing(real)
+            elif kind == "orphan":
                 # If the app has removed the file itself, it means it as scratch.
                 if name in self._replaced:
                     self._loss = _ORPHANED_ERROR % name
@@ -368,7 +422,7 @@ class Workspace:
                     self._journaled.add(database)
             elif self._is_in_folder(name):
                 self._record_in_folder(kind, name)
-            else:
+            elif not is_system_file(name):
                 self.undeclared.record(kind, name)
 
     def _record_in_folder(self, kind: WriteKind, name: str) -> None:
@@ -402,6 +456,8 @@ class Workspace:
 
     def _reset_connections(self, database: str) -> None:
         """End the transactions of all connections to a database, even those ftweb did not open."""
+        if "sqlite3" not in sys.modules:
+            return  # there are none, and a tab may lack the next module
         from ftweb.app.disk import raw_connections  # late: it imports sqlite3
 
         with self._suspend_audit():
@@ -434,8 +490,11 @@ class Workspace:
             for name, spans in self._spans.items():
                 with suppress(FileNotFoundError):  # that is a loss
                     found[name] = self._compare_database(name, spans, old.read(name))
-            for name in self._list_names_under(self._touched):
-                data, modified = self._read_file(name)
+            names = self._list_names_under(self._touched)
+            counts = Counter(map(fold_name, names))
+            for name in names:
+                has_given_way = counts[fold_name(name)] > 1 and leads_to_twin(self.root, name)
+                data, modified = (None, 0) if has_given_way else self._read_file(name)
                 blocks = image.changed_blocks(old.read(name), data or b"")
                 found[name] = FileChange(None if data is None else len(data), modified, blocks)
         return {name: one for name, one in found.items() if _changes_file(one, old.files.get(name))}
@@ -521,6 +580,8 @@ class Workspace:
     def check_out(self, disk: DiskImage) -> None:
         """Write a disk's content into the real files, and make it the baseline."""
         self.end_transactions()
+        with self._suspend_audit():
+            self.aliases.choose([name for name in disk.files if self._is_in_folder(name)])
         self.accept_undeclared_files()
         self.baseline = disk
         self._spans = {name: {WHOLE_FILE} for name in self.databases}
@@ -568,22 +629,22 @@ class Workspace:
             if is_sqlite_file(self.root / name) and (has_log or not is_intact(name)):
                 self._reset_connections(name)
                 self._discard_side_files(name)
-        names = [name for name in self._list_names_under(self._touched) if not is_intact(name)]
-        new = [name for name in names if name not in baseline.files]
+        names = self._list_names_under(self._touched)
+        new = [name for name in names if name not in baseline.files and not is_intact(name)]
         self._remove_new_files([name for name in new if not name.endswith("/")])
         for name in new:
             if name.endswith("/"):
                 shutil.rmtree(self.root / name, ignore_errors=True)
-        for name in names:
-            if name in baseline.files:
+        for name in names:  # compared only now, since a new twin may have stood in for one
+            if name in baseline.files and not is_intact(name):
                 self._restore_file(name, baseline.files[name])
 
     def _remove_new_files(self, names: list[str]) -> None:
         """Remove files that an undone request has created. Those that are open get parked."""
-        from ftweb.app.disk import raw_connections  # late: it imports sqlite3
-
         paths = [self.root / name for name in names]
-        if databases := list(filter(may_be_sqlite_file, paths)):
+        if "sqlite3" in sys.modules and (databases := list(filter(may_be_sqlite_file, paths))):
+            from ftweb.app.disk import raw_connections  # late: a tab without sqlite3 lacks it
+
             raw_connections.prepare_for_removal(databases)
         sides = [name + side for name in names for side in SIDE_FILES]
         self._replaced.update(names)
@@ -667,14 +728,19 @@ def write_file(root: Path, name: str, file: image.File) -> None:
 
 
 def locate(path: Any) -> tuple[Workspace, str] | None:
-    """Return the workspace that contains a path, if any, and the path's name in it."""
+    """Return the workspace that contains or surrounds a path, if any, and the path's name there."""
     try:
-        absolute = os.path.abspath(os.fsdecode(path))  # noqa: PTH100 (resolve() would ask the disk)
+        absolute = tidy_path(os.path.abspath(os.fsdecode(path)))  # noqa: PTH100 (it asks no disk)
     except TypeError, OSError:  # a file descriptor, or no working directory
         return None
     for reference in _workspaces.valuerefs():  # a copy, since any thread may get here
-        if (workspace := reference()) and os.path.normcase(absolute).startswith(workspace.prefix):
-            return workspace, absolute[len(workspace.prefix) :].replace(os.sep, "/")
+        if (workspace := reference()) is None:
+            continue
+        if os.path.normcase(absolute).startswith(workspace.prefix):
+            real = absolute[len(workspace.prefix) :].replace(os.sep, "/")
+            return workspace, workspace.aliases.to_saved(real)
+        if (name := workspace.name_in_surroundings(absolute)) is not None:
+            return workspace, name
     return None
 
 
@@ -686,18 +752,18 @@ def watch_files() -> None:
 
 def _audit(event: str, arguments: tuple[Any, ...]) -> None:
     """Pass an audit event on to the workspace that contains its path."""
-    if event == "sqlite3.connect" and (found := locate(arguments[0])) is not None:
+    if event == "sqlite3.connect" and (found := locate(find_database_file(arguments[0]))):
         found[0].prepare_to_create(found[1])
-    if event not in _PATH_ARGUMENTS or not _workspaces:
+    if event not in PATH_ARGUMENTS or not _workspaces:
         return
     if event in ("os.remove", "os.rmdir") and arguments[1] != -1:
         return  # relative to an open folder, as within rmtree, which has an event of its own
-    writes = event != "open" or bool(arguments[2] & _WRITE_FLAGS)
-    for place in _PATH_ARGUMENTS[event]:
+    writes = event != "open" or bool(arguments[2] & WRITE_FLAGS)
+    for place in PATH_ARGUMENTS[event]:
         if (found := locate(arguments[place])) is None:
             continue
         workspace, name = found
-        if writes and str(sys._getframe(1).f_globals.get("__name__")).split(".")[0] in _LOGGERS:
+        if writes and str(sys._getframe(1).f_globals.get("__name__")).split(".")[0] in LOGGERS:
             workspace.undeclared.logs.add(name)
         # NamedTemporaryFile first names its folder.
         if not (event == "open" and writes and os.path.isdir(arguments[0])):  # noqa: PTH112

@@ -11,6 +11,7 @@ import os
 import sys
 from collections.abc import Callable, Collection
 from contextlib import suppress
+from os import scandir  # as it is before ftweb.app.disk.aliases wraps it
 from pathlib import Path
 from typing import Final, Literal
 
@@ -30,6 +31,9 @@ SIDE_FILES: Final = ("-journal", "-wal", "-shm")
 
 TOOL_FOLDERS: Final = ("__pycache__", "node_modules", "site-packages")
 """Folders that tools fill. They hold none of the app's data, and are skipped."""
+
+_SYSTEM_FOLDERS: Final = ("../dev/", "../proc/", "../lib/", "../usr/lib/", "../tmp/", "../venvs/")
+"""What lies beside the app's directory in a tab, or in a native host's folder."""
 
 ASSETS: Final = (
     *(".py", ".html", ".css", ".js", ".map", ".po", ".mo", ".md"),
@@ -60,7 +64,7 @@ class Scanner:
         prefixes, pending = tuple(watched), [""]
         while pending:
             self._on_folder(prefix := pending.pop())
-            with suppress(OSError), os.scandir(f"{self._root}/{prefix}") as entries:
+            with suppress(OSError), scandir(f"{self._root}/{prefix}") as entries:
                 for entry in entries:
                     new[name := prefix + entry.name] = None
                     if entry.is_dir(follow_symlinks=False):
@@ -123,6 +127,13 @@ def may_be_sqlite_file(path: Path) -> bool:
 def is_bytecode(name: str) -> bool:
     """Return whether a path is a ``__pycache__`` folder, or is inside one."""
     return "__pycache__" in name.split("/")
+
+
+def is_system_file(name: str) -> bool:
+    """Return whether a path outside the app's directory is a device, a library or a cache."""
+    return name.startswith("../") and (
+        f"{name}/".startswith(_SYSTEM_FOLDERS) or "/.cache/" in f"{name}/"
+    )
 
 
 def strip_side_suffix(name: str) -> str:

@@ -220,7 +220,13 @@ class Executor:
             self._on_begin(watched)
         try:
             waits = self._on_wait and partial(self._on_wait, watched)
-            return await call(self.server, transaction, name, function, seconds, waits)
+            if (guard := self.server.guard) is None:
+                return await call(self.server, transaction, name, function, seconds, waits)
+            with guard.watch_request() as find_loss:
+                result = await call(self.server, transaction, name, function, seconds, waits)
+                if loss := find_loss():
+                    raise CallError("not_replicated", f"{name}: {loss}")
+            return result
         finally:
             if self._on_end is not None:
                 self._on_end()

@@ -14,7 +14,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
 from itertools import zip_longest
 from typing import Final
 
@@ -22,6 +23,7 @@ from msgspec.structs import replace
 
 from ftweb.app import commands
 from ftweb.app.api.server import HTTP_CLIENT, Server
+from ftweb.app.disk.diskless import DirectoryComparer
 from ftweb.app.host import results
 from ftweb.app.host.calls import FOR_PRESENTERS
 from ftweb.app.host.host import Host
@@ -50,6 +52,8 @@ _PLACES: Final = {
 }
 
 type _Result = commands.Request | commands.Run
+
+_LOST_WRITE: Final = "not_replicated"
 
 _HAS_DISK: Final = "apps with a database or a folder are not covered"
 
@@ -131,9 +135,11 @@ class Rerun:
         """Check the command that is to be applied next."""
         finding = None
         if type(command) is commands.Request:
-            finding = await self._check_request(index, command)
+            with self._watch_files(command):
+                finding = await self._check_request(index, command)
         elif type(command) is commands.Runs:
-            finding = await self._check_runs(index, command)
+            with self._watch_files(command):
+                finding = await self._check_runs(index, command)
         elif type(command) is commands.Setup and not self._is_apps_setup(command):
             reason = "its timers or its leave_after are not the app's"
             finding = UnconfirmedResult(index=index, command=None, wrong=True, reason=reason)
@@ -157,10 +163,24 @@ class Rerun:
             case commands.Setup():
                 return self._server.hooks.setup(at)
             case commands.Runs() if not self._server.has_disk:
-                return await self._recompute_runs(logged, at)
+                with self._watch_files(logged):
+                    return await self._recompute_runs(logged, at)
             case commands.Request() if not self._server.has_disk:
-                return await self._recompute_request(logged, at)
+                with self._watch_files(logged):
+                    return await self._recompute_request(logged, at)
         return logged
+
+    @contextmanager
+    def _watch_files(self, logged: commands.Command) -> Iterator[None]:
+        """Have a write to a file fail here too, if the log says that one has failed on the host."""
+        server, guard = self._server, self._server.guard
+        codes = (one.error.code for one in commands.results(logged) if one.error is not None)
+        if guard is None and server.directory is not None and _LOST_WRITE in codes:
+            server.guard = DirectoryComparer(server.directory)
+        try:
+            yield
+        finally:
+            server.guard = guard
 
     async def _recompute_request(
         self, logged: commands.Request, at: int
@@ -357,7 +377,7 @@ class Rerun:
             return ()
         # Python's messages vary between versions, but active hosts log only generic ones.
         varies = error.ftweb_code in FOR_PRESENTERS and self._server.replication != "active"
-        return (error.code,) if varies else (error.code, error.message)
+        return (error.code,) if varies or error.code == _LOST_WRITE else (error.code, error.message)
 
 
 def is_rerun_in_class(audit: bool, replication: str, *, has_disk: bool) -> bool:

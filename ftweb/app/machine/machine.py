@@ -42,7 +42,7 @@ from ftweb.app.state import patch, payload
 from ftweb.app.state.private import Places
 from ftweb.epochs import Position
 from ftweb.errors import CODES, FrameError, StorageError
-from ftweb.limits import REPLACEMENT_BYTES, WRITES_CHARS
+from ftweb.limits import REPLACEMENT_BYTES, SITE_MACHINES, SITE_VOTERS, WRITES_CHARS
 from ftweb.protocol.frames import Failure, Helper
 from ftweb.protocol.stamps import Stamp
 from ftweb.raft.types import Index, Json
@@ -115,6 +115,11 @@ class Machine:
     @data.setter
     def data(self, new: AppData) -> None:
         self.state, self.version, self.disk = new.state, new.version, new.disk
+
+    @property
+    def site_machines(self) -> int:
+        """How many bridges make the app a site, if it waits (:mod:`ftweb.raft.site`)."""
+        return SITE_MACHINES if self.disk.prepared_for else SITE_VOTERS
 
     def has_outgrown(self, bundle: str) -> bool:
         """Return whether the disk was migrated for this bundle, and since then for another."""

@@ -65,6 +65,9 @@ ACKNOWLEDGED: Final = Failure(
     "again.",
 )
 
+_ANY_NUMBER: Final = 0
+"""Stands for the numbers that :meth:`Sessions.blur` has dropped. No entry has this index."""
+
 
 class RequestStatus(enum.Enum):
     """A request's status within its session."""
@@ -99,6 +102,9 @@ class _Session:
     """Copies of a table share their sessions. Only the table with this token may change one."""
     saved: list[Json] | None = None
     """The session's form in a snapshot, cached until it changes."""
+
+    def has_number(self, number: Index) -> bool:
+        return number in self.numbers or _ANY_NUMBER in self.numbers
 
 
 type _SavedSession = tuple[
@@ -160,7 +166,7 @@ class Sessions:
     def knows(self, client_id: str, session: Index) -> bool:
         """Whether a client's session has this number."""
         found = self._sessions.get(client_id)
-        return found is not None and session in found.numbers
+        return found is not None and found.has_number(session)
 
     def classify(
         self,
@@ -182,7 +188,7 @@ class Sessions:
         found = self._sessions.get(client_id)
         if found is not None and at is not None and found.used + self._age < self._time_at(at):
             found = None
-        if found is None or session not in found.numbers:
+        if found is None or not found.has_number(session):
             if not adopt or (client_id, session) in self._adopted:
                 return RequestStatus.EXPIRED
             if found is None:
@@ -230,6 +236,18 @@ class Sessions:
         for client_id, session in list(self._sessions.items()):
             if session.replies and self.time - session.used > self.clock - before:
                 self._raise_floor(self._get_writable(client_id), max(session.replies))
+
+    def blur(self, number: Index) -> None:
+        """Forget the replies, and when each session was opened and used: that tells whose it is.
+
+        All sessions get this number, and still accept their own. Their floors stay, and a client
+        never uses a serial twice, so nothing can run twice.
+        """
+        self.forget_replies()
+        self._sessions, self._adopted = dict(sorted(self._sessions.items())), {}
+        for client_id in self._sessions:
+            session = self._get_writable(client_id)
+            session.numbers, session.used = [number, _ANY_NUMBER], self.time
 
     def open(self, client_id: str, index: Index) -> Index:
         """Open a session numbered ``index`` unless the client has one. Returns its number."""
@@ -280,7 +298,7 @@ class Sessions:
             self._adopted[client_id, session] = None
             if len(self._adopted) > SESSIONS_ADOPTED:
                 del self._adopted[next(iter(self._adopted))]
-        if session not in found.numbers:
+        if not found.has_number(session):
             found.numbers.append(session)
             if len(found.numbers) > SESSION_NUMBERS:
                 del found.numbers[1]

@@ -48,11 +48,16 @@ class PrivateChange(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tru
     """By JSON Pointer, the whole private part from there down."""
 
 
-def has_transient_data(state: Json) -> bool:
-    """Return whether a state has something that dated copies must not keep once it is gone."""
+def get_transient_pattern(state: Json) -> str | None:
+    """Return the pattern of a state's transient data, or None if its app declares none."""
     rule = state.get(RULE) if type(state) is dict else None
     pattern = rule.get("transient") if type(rule) is dict else None
-    if type(pattern) is not str:
+    return pattern if type(pattern) is str else None
+
+
+def has_transient_data(state: Json) -> bool:
+    """Return whether a state has something that dated copies must not keep once it is gone."""
+    if (pattern := get_transient_pattern(state)) is None:
         return False
     values = [state]
     for step in _split(pattern):

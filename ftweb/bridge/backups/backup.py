@@ -6,6 +6,7 @@ The members of the zip have the names that they have in the directory. One more 
 - :mod:`ftweb.bridge.base.layout` says which files of the directory go into a backup.
 - Of the shared files, a backup has those that the app's state refers to, each verified, and no
   others. A dated copy (:mod:`.copies`) has only those that belong to the app's archive.
+- It lacks what the app keeps only for a while (:mod:`.transient`).
 - If the directory has lost a chunk of a file, the chunk is taken from a dated copy, or from the
   backup that is being replaced. If an archived value is missing even so, that older backup is not
   overwritten.
@@ -29,6 +30,7 @@ import msgspec
 
 from ftweb.app import Machine
 from ftweb.app.state.private import has_transient_data
+from ftweb.bridge.backups.transient import BackupSource, drop_transient
 from ftweb.bridge.base.layout import APP_BUNDLE, InBackup, find_paths, find_row
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, writing_private
 from ftweb.bridge.data.checked import LEDGER_FILE, cut_at_ledger, read_ledger
@@ -103,6 +105,7 @@ def write_backup(
     saves: int,
     shared: bool,
     ledger: bytes | None = None,
+    app_dir: Path | None = None,
 ) -> WrittenBackup:
     """Write a backup, completely or not at all.
 
@@ -115,10 +118,11 @@ def write_backup(
             dated copy.
         ledger: the verdicts as they were before the database was copied (:mod:`.checked`). It is
             needed if an auditor may have gone on since.
+        app_dir: the app, which takes its transient data out of a backup that is ``shared``.
 
     Raises:
         OSError: a file cannot be read or written.
-        StorageError: the database is damaged, or cannot be copied.
+        StorageError: the database is damaged or cannot be copied, or the app is needed and fails.
     """
     ledger = read_ledger(data_dir) if ledger is None else ledger
     with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
@@ -126,9 +130,8 @@ def write_backup(
             saved = storage.load() or Saved(epoch=0)
             machine = apply_log(saved, Machine())
             if shared:
-                checked = cut_at_ledger(saved, machine, ledger)
-                last = machine if checked is saved else apply_log(checked, Machine())
-                _drop_log(storage, checked, last)
+                source = BackupSource(data_dir, app_dir, database, saved, machine, ledger)
+                ledger = _drop_history(storage, source)
             storage.copy_to(clean := Path(folder, DATABASE_FILE))  # without its free pages
         chunks = Chunks(data_dir, also=[target], mends=shared)
         required = list_required_files(machine.state, chunks)
@@ -141,7 +144,7 @@ def write_backup(
             saves=saves,
             label=read_label(data_dir),
             lost=lost,
-            transient=has_transient_data(machine.state),
+            transient=not shared and has_transient_data(machine.state),
         )
         path = _find_unused_name(target) if lost else target
         with (
@@ -160,6 +163,18 @@ def write_backup(
                 archive, required if shared else _select_for_dated_copy(required), chunks
             )
     return WrittenBackup(path=path, missing=found.missing, borrowed=found.borrowed)
+
+
+def _drop_history(storage: SqliteStorage, source: BackupSource) -> bytes | None:
+    """Take out of a copied database what the app has deleted or drops. Return its ledger."""
+    if dropped := drop_transient(source):
+        first, ledger = dropped
+        storage.save(first)
+        return ledger
+    checked = cut_at_ledger(source.saved, source.machine, source.ledger)
+    last = source.machine if checked is source.saved else apply_log(checked, Machine())
+    _drop_log(storage, checked, last)
+    return source.ledger
 
 
 def _drop_log(storage: SqliteStorage, saved: Saved, machine: Machine) -> None:

@@ -13,9 +13,11 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import hmac
+import io
 import logging
 import secrets
 import tempfile
+import zipfile
 from collections import deque
 from pathlib import Path
 from typing import Final
@@ -31,7 +33,7 @@ from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.checked import WaitForLedger, read_ledger
 from ftweb.bridge.replica.inventory import describe_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
-from ftweb.errors import FtwebError, RequestError, StorageError
+from ftweb.errors import AppLoadError, FtwebError, RequestError, StorageError
 
 _log = logging.getLogger(__name__)
 
@@ -136,9 +138,12 @@ class BackupDownload:
                     saves=self._storage.saves,
                     shared=True,
                     ledger=ledger,
+                    app_dir=await asyncio.to_thread(self._provide_app, Path(folder, "app")),
                 )
             except (OSError, StorageError) as error:
                 why = f"No backup could be made. Is the disk full? {error}"
+                if isinstance(error.__cause__, AppLoadError):
+                    why = str(error)
                 response = make_refusal(StorageError(why, code="no_room"))
             else:
                 response = FileResponse(file, media_type="application/zip", headers=NO_STORE)
@@ -148,6 +153,14 @@ class BackupDownload:
                     _log.warning("The downloaded backup lacks: %s.", missing)
                     response.headers["ftweb-missing"] = quote(missing)
             await response(scope, receive, send)
+
+    def _provide_app(self, folder: Path) -> Path | None:
+        """Return the app's folder. A second laptop unpacks the bundle that it runs into one."""
+        if self._config.app_dir is not None or self._config.bundle is None:
+            return self._config.app_dir
+        with zipfile.ZipFile(io.BytesIO(self._config.bundle.data)) as bundle:
+            bundle.extractall(folder)
+        return folder
 
 
 def make_refusal(error: FtwebError) -> Response:

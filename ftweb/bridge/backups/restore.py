@@ -20,7 +20,7 @@ from ftweb.bridge.backups.copies import COPIES
 from ftweb.bridge.backups.site_restore import fit_backup_to_site
 from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
 from ftweb.bridge.base.disk import delete_paths, make_storage_error
-from ftweb.bridge.base.layout import OnRestore, find_paths, owns_top_level
+from ftweb.bridge.base.layout import NETWORK_FILE, OnRestore, find_paths, owns_top_level
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, write_private, writing_private
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.label import Label, save_label
@@ -175,8 +175,8 @@ def _move_in(unpacked: Path, data_dir: Path) -> None:
     """Move the files of an unpacked backup into the data directory.
 
     The database comes last. If the restore is interrupted, a bridge then refuses the directory
-    instead of starting empty. The epoch counter is never lowered, and an existing note of the last
-    start stays.
+    instead of starting empty. The epoch counter is never lowered, and this machine keeps its note
+    of the last start and its options for the network.
     """
     if last_epoch(data_dir) > last_epoch(unpacked):
         (unpacked / EPOCH_FILE).unlink(missing_ok=True)
@@ -184,5 +184,5 @@ def _move_in(unpacked: Path, data_dir: Path) -> None:
         target = data_dir / path.relative_to(unpacked)
         if path.is_dir():
             target.mkdir(DIRECTORY_MODE, exist_ok=True)
-        elif path.name != START_FILE or not target.exists():
+        elif path.name not in (START_FILE, NETWORK_FILE) or not target.exists():
             path.replace(target)

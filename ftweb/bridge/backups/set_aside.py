@@ -18,7 +18,6 @@ counts only once it is complete. There are three kinds:
 from __future__ import annotations
 
 import logging
-import os
 import secrets
 import shutil
 import tempfile
@@ -37,6 +36,7 @@ from ftweb.app.machine.lineage import Replayable
 from ftweb.bridge.backups.copies import add_copy, list_dated_copies
 from ftweb.bridge.backups.restore import copy_files
 from ftweb.bridge.base.disk import make_storage_error
+from ftweb.bridge.base.durable import flush_file
 from ftweb.bridge.base.layout import find_paths
 from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE, FILE_MODE, write_private
 from ftweb.bridge.data.database import read_machine
@@ -251,7 +251,7 @@ class FolderKeeper(Keeper):
         with self._write_to_folder(None) as folder:
             self._storage.copy_to(folder / DATABASE_FILE)
             with (folder / DATABASE_FILE).open("r+b") as file:
-                os.fsync(file.fileno())  # the original is about to be replaced
+                flush_file(file)  # the original is about to be replaced
             copy_all_but_database(self._data_dir, folder)
             self._export_disk(folder)
             self._save_record(folder, record)
@@ -395,5 +395,4 @@ def _write_at(path: Path, offset: int, data: bytes) -> None:
         file.seek(offset)
         file.write(data)
         file.truncate()
-        file.flush()
-        os.fsync(file.fileno())
+        flush_file(file)

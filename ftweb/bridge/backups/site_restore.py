@@ -37,6 +37,8 @@ from ftweb.bridge.replica.bootstrap import (
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.rejoin.genesis import AppIdentity, is_site
+from ftweb.rejoin.restart import find_founders
+from ftweb.replica.storage import Saved
 
 _OWN_FILES: Final = (
     BRIDGE_ID_FILE,
@@ -59,8 +61,17 @@ def read_site(data_dir: Path) -> Database | None:
 
 
 def read_started_site(data_dir: Path) -> Database | None:
-    """Do as :func:`read_site`, unless the data is only a backup that has never been started."""
-    return read_site(data_dir) if own_nodes(data_dir) else None
+    """Do as :func:`read_site`, unless the data is only a backup that has never been started.
+
+    A database that two machines share counts even if they are no site, or not yet. The other
+    machine would undo any other kind of restore.
+    """
+    if not own_nodes(data_dir):
+        return None
+    with suppress(StorageError), read_database(data_dir) as database:
+        if not database.loss and database.machine and find_founders(database.machine):
+            return database
+    return read_site(data_dir)
 
 
 def fit_backup_to_site(unpacked: Path, data_dir: Path) -> None:
@@ -78,7 +89,7 @@ def fit_backup_to_site(unpacked: Path, data_dir: Path) -> None:
         _copy_files(_OWN_FILES, data_dir, unpacked)
         latest = max(present.saved.epoch, last_epoch(data_dir), last_epoch(unpacked))
         write_private(unpacked / EPOCH_FILE, b"%d\n" % latest)
-        _begin_restored_epoch(unpacked, machine, present.machine.lineage, present.saved.epoch)
+        _begin_restored_epoch(unpacked, machine, present.machine.lineage, present.saved)
     elif is_site(saved):
         for name in (BRIDGE_ID_FILE, NODES_FILE):
             (unpacked / name).unlink(missing_ok=True)
@@ -93,8 +104,8 @@ def _copy_files(patterns: Iterable[str], source: Path, target: Path) -> None:
             write_private(target / path.name, path.read_bytes())
 
 
-def _begin_restored_epoch(folder: Path, backup: Machine, replaced: Lineage, epoch: int) -> None:
-    """Begin an epoch from a backup, as the latest restore, in place of a history in ``epoch``."""
+def _begin_restored_epoch(folder: Path, backup: Machine, replaced: Lineage, saved: Saved) -> None:
+    """Begin an epoch from a backup, as the latest restore, in place of the ``saved`` history."""
     identity = AppIdentity(
         guid=backup.guid,
         name=backup.name,
@@ -115,8 +126,9 @@ def _begin_restored_epoch(folder: Path, backup: Machine, replaced: Lineage, epoc
 
         snapshot = mark_as_settled_work(first, mark).snapshot
         assert snapshot is not None
-        snapshot = replace(snapshot, configuration=replace(snapshot.configuration, site=True))
+        configuration = replace(snapshot.configuration, site=is_site(saved))
+        snapshot = replace(snapshot, configuration=configuration)
         storage.save(dataclasses.replace(first, snapshot=snapshot))
         # Otherwise tabs would hand in the very requests that were taken back.
         earlier = (fork.epoch for fork in (*replaced.forks, *backup.lineage.forks))
-        records.save_ignored_epochs({epoch, *earlier})
+        records.save_ignored_epochs({saved.epoch, *earlier})

@@ -1,7 +1,8 @@
 """Packs an app into its *bundle*: a zip that is the same, byte for byte, wherever it is made.
 
 - It holds the files of the app's directory that :mod:`.selection` picks: no development files, and
-  no data. Of a database it has only the outline. The app's dependencies are in ``site-packages``.
+  no data. Of a database it has only the outline, and of an unlisted file at most a stand-in. An
+  empty folder has one too. The app's dependencies are in ``site-packages``.
 - Entries are sorted by path. Timestamps, permissions and the creating system are fixed. Nothing is
   compressed, since deflate's output depends on the version of zlib. HTTP compresses instead.
   A native host tells programs by their content (:mod:`ftweb.native.folder`).
@@ -23,14 +24,22 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Final
 
-from ftweb.app.api.loader import KEPT, SITE, TABS, uses_disk
+from ftweb.app.api.loader import APP_FILE, KEPT, SITE, TABS, uses_disk
 from ftweb.app.disk import schema
-from ftweb.app.disk.path_list import PART_OF_APP, is_listed, is_path, parse_paths
+from ftweb.app.disk.path_list import (
+    ONLY,
+    PART_OF_APP,
+    STAND_IN,
+    advise_listing,
+    is_listed,
+    is_path,
+    parse_paths,
+)
 from ftweb.app.native_lock import NATIVE_LOCK, SAVED_NATIVE_LOCK, NativeLock
 from ftweb.app.web_app import SAVED_WEB_APP, WEB_APP_FILE, read_web_app
 from ftweb.bridge.base.selection.pages import PAGES, select_pages
-from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, Selection, select_files
-from ftweb.bridge.base.selection.walk import list_folder
+from ftweb.bridge.base.selection.rules import DATA_DIRECTORY, NOT_FOR_TABS, Selection, select_files
+from ftweb.bridge.base.selection.walk import Listing, list_folder
 from ftweb.errors import AppLoadError
 from ftweb.limits import BUNDLE_BYTES
 from ftweb.native.folder import OWN_WHEELS
@@ -87,6 +96,9 @@ def make_bundle(app_dir: Path) -> Bundle:
     try:
         members, selection = select_members(app_dir)
         for name, path in sorted(members.items()):
+            if name.endswith(STAND_IN):
+                contents[name] = b""
+                continue
             key = unicodedata.normalize("NFC", name).casefold()
             if key in folded:
                 raise AppLoadError(
@@ -133,8 +145,10 @@ def read_bundle(data: bytes, *, sha256: str) -> Bundle:
         raise AppLoadError(f"The app that came from the other bridge is damaged: {error}") from None
     own = {name for name in contents if not name.startswith(f"{SITE}/")}
     selection = select_files(own, lambda name: io.BytesIO(contents[name]))
-    if unwanted := own.difference(selection.sent):
+    stand_ins = {name + STAND_IN: b"" for name in selection.stand_ins}
+    if unwanted := own.difference(selection.sent, stand_ins):
         contents = {name: content for name, content in contents.items() if name not in unwanted}
+        contents = dict(sorted((contents | stand_ins).items()))
         data = _zip(contents)
     return _make(data, contents, selection)
 
@@ -162,20 +176,29 @@ def _not_for_tabs(contents: Mapping[str, bytes]) -> set[str]:
 
 def select_members(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     """Return the source of each member of the bundle, and what became of the app's own files."""
-    files = list_folder(app_dir).files
+    listing = list_folder(app_dir)
+    files = listing.files
     if (app_dir / SAVED_WEB_APP).is_file():
         files[WEB_APP_FILE] = app_dir / SAVED_WEB_APP
     lock = NativeLock()
     if (app_dir / SAVED_NATIVE_LOCK).is_file():
         files[NATIVE_LOCK] = app_dir / SAVED_NATIVE_LOCK
         lock = NativeLock.parse(files[NATIVE_LOCK].read_bytes())
-    _check_list(PART_OF_APP, files)
-    _check_list(NOT_FOR_TABS, files)
+    _check_list(PART_OF_APP, listing)
+    _check_list(NOT_FOR_TABS, listing)
     noted = app_dir / DECLARED
     is_noted = uses_disk(app_dir) and noted.exists()
     declared = list(filter(None, noted.read_text("utf-8").splitlines())) if is_noted else []
     selection = select_files(files, lambda name: files[name].open("rb"), declared)
+    for one in selection.withheld:
+        if one.name == APP_FILE and WEB_APP_FILE not in files:
+            raise AppLoadError(
+                f"{app_dir / APP_FILE} is {one.description}, which every host would get. Take that "
+                f"out. {advise_listing(APP_FILE)}"
+            )
+    selection.stand_ins += _select_empty_folders(listing, selection)
     members = {name: files[name] for name in selection.sent}
+    members |= {name + STAND_IN: app_dir / name for name in selection.stand_ins}
     members |= {name + schema.OUTLINE: files[name] for name in selection.outlined}
     packages = {} if lock.reason.startswith(TABS_LACK) else list_folder(app_dir / PACKAGES).files
     if lock.pins:
@@ -184,11 +207,28 @@ def select_members(app_dir: Path) -> tuple[dict[str, Path], Selection]:
     return members | {f"{SITE}/{name}": path for name, path in packages.items()}, selection
 
 
-def _check_list(list_name: str, files: Mapping[str, Path]) -> None:
+def _select_empty_folders(listing: Listing, selection: Selection) -> list[str]:
+    """Return the empty folders that hosts get. An app may expect one, as for its logs."""
+    listed = listing.files.get(PART_OF_APP)
+    paths = parse_paths(listed.read_bytes()) if listed else []
+    of_data = (*selection.kept_with_data, *(one.name for one in selection.withheld))
+    tops = tuple(name for name in of_data if name.endswith("/"))
+    folders = (name for name in listing.empty_folders if not name.startswith(tops))
+    # A data directory's empty folders come and go, and the app's folder may itself be one.
+    is_data_dir = any(
+        one.description == DATA_DIRECTORY and one.name[-1] != "/" for one in selection.withheld
+    )
+    return sorted(
+        name for name in folders if is_listed(name, paths) or not (ONLY in paths or is_data_dir)
+    )
+
+
+def _check_list(list_name: str, listing: Listing) -> None:
     """Raise AppLoadError for a line that names no file, since it may be misspelt."""
+    files, names = listing.files, [*listing.files, *listing.empty_folders]
     for path in parse_paths(files[list_name].read_bytes()) if list_name in files else ():
         is_exempt = list_name == PART_OF_APP and not is_path(path)
-        if not (is_exempt or any(is_listed(name, [path]) for name in files)):
+        if not (is_exempt or any(is_listed(name, [path]) for name in names)):
             raise AppLoadError(
                 f"{list_name} names {path!r}, which is not in the app's folder, or is only for "
                 "development. Each line has one path from that folder, or a comment after #."
@@ -204,12 +244,7 @@ def note_declared_data(app_dir: Path, *, databases: Sequence[str], folders: Sequ
     noted, has_list = app_dir / DECLARED, (app_dir / PART_OF_APP).exists()
     # No more than is needed, since an app's folder may be read-only.
     names = [name for name in folders if any((app_dir / name).glob("*"))]
-    served = {path.name for path in (app_dir / PAGES).rglob("*")} if databases else set()
-    names += [
-        name
-        for name in databases
-        if has_list or name.startswith(PAGES) or Path(name).name in served
-    ]
+    names += [name for name in databases if has_list or name.startswith(PAGES)]
     text = "".join(f"{name}\n" for name in names)
     try:
         if text != (noted.read_text("utf-8") if noted.exists() else ""):

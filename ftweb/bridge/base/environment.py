@@ -29,6 +29,11 @@ def is_passed_on(name: str) -> bool:
     return is_needed and name != _WITH_CREDENTIALS
 
 
+def is_for_laptop_only(name: str) -> bool:
+    """Return whether this is a setting that an app gets from the shell here, but not in a tab."""
+    return name.startswith("FTWEB_") and is_passed_on(name)
+
+
 def make_app_environment() -> dict[str, str]:
     """Return the variables of this process that an app's code gets."""
     return {name: value for name, value in os.environ.items() if is_passed_on(name)}

@@ -23,6 +23,8 @@ from ftweb.limits import AUDIT_LOG_BYTES
 
 COPY_EXPIRY_DAYS: Final = 30
 
+NETWORK_FILE: Final = "network.json"
+
 NATIVE_FOLDER: Final = ".ftweb-native"
 """Hidden, so that it is no part of an app in whose project the data directory is."""
 
@@ -309,6 +311,14 @@ LAYOUT: Final = (
         names=("nats-servers",),
         holds="the NATS servers and their credentials",
         backup=InBackup.NO,  # they belong to this machine
+        restore=OnRestore.COPIED,
+        set_aside=False,
+        expiry=Expiry.NEVER,
+    ),
+    Row(
+        names=(NETWORK_FILE,),
+        holds="a site's [options for the network](http.md#naming-the-app)",
+        backup=InBackup.COPIED,
         restore=OnRestore.COPIED,
         set_aside=False,
         expiry=Expiry.NEVER,

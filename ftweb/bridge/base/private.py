@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import BinaryIO, Final
 
+from ftweb.bridge.base.durable import flush_file, flush_names
 from ftweb.bridge.base.layout import NATIVE_FOLDER, owns_top_level
 
 _log = logging.getLogger(__name__)
@@ -42,9 +43,9 @@ def writing_private(path: Path) -> Iterator[BinaryIO]:
     try:
         with os.fdopen(descriptor, "wb") as file:
             yield file
-            file.flush()
-            os.fsync(file.fileno())
+            flush_file(file)
         temporary.replace(path)
+        flush_names(path.parent)
     finally:
         temporary.unlink(missing_ok=True)
 

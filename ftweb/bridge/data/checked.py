@@ -49,7 +49,7 @@ def cut_at_ledger(saved: Saved, machine: Machine, encoded: bytes | None) -> Save
 
     It stays whole if they cannot be checked anyway, since the log does not reach back far enough.
     """
-    ledger = _parse_ledger(encoded)
+    ledger = parse_ledger(encoded)
     if ledger is None or _has_seen(ledger, machine) or not _can_follow(ledger, saved):
         return saved
     checked = [entry for entry in saved.entries if entry.index <= ledger.index]
@@ -69,7 +69,7 @@ def read_checked_database(data_dir: Path) -> Iterator[tuple[Database, bytes | No
         with suppress(OSError):  # writing the backup reports it
             encoded = read_ledger(data_dir)
         with read_database(data_dir) as database:
-            ledger, saved, machine = _parse_ledger(encoded), database.saved, database.machine
+            ledger, saved, machine = parse_ledger(encoded), database.saved, database.machine
             is_ready = True
             if ledger is not None and saved is not None and machine is not None:
                 awaited = awaited or (saved.epoch, machine.applied_index)
@@ -81,7 +81,8 @@ def read_checked_database(data_dir: Path) -> Iterator[tuple[Database, bytes | No
         time.sleep(_POLL_SECONDS)
 
 
-def _parse_ledger(encoded: bytes | None) -> Ledger | None:
+def parse_ledger(encoded: bytes | None) -> Ledger | None:
+    """Return the ledger in a file's content, or None if there is none that can be read."""
     try:
         return msgspec.json.decode(encoded or b"", type=Ledger)
     except msgspec.MsgspecError, RecursionError:

@@ -26,6 +26,8 @@ class Label(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     built_in: bool
     native: bool = False
     """It was last run with ``--native``."""
+    options: list[tuple[str, str]] | None = None
+    """Those with which a web app was last run, without the values of variables."""
 
 
 def read_label(data_dir: Path) -> Label | None:

@@ -36,6 +36,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from ftweb.bridge.base.disk import make_storage_error
+from ftweb.bridge.base.durable import flush_file, flush_names
 from ftweb.bridge.base.private import DIRECTORY_MODE, FILE_MODE, write_private
 from ftweb.bridge.replica.chunks import DAMAGED, move_damaged
 from ftweb.errors import FileError
@@ -205,7 +206,7 @@ class FileStore:
                 path.parent.mkdir(DIRECTORY_MODE, exist_ok=True)
                 write_private(path, content)
             for folder in {self._folder / "chunks", *(path.parent for path in files)}:
-                _flush_names(folder)
+                flush_names(folder)
         except OSError as error:
             raise _full(error) from error
         for sha256, part in parts.items():
@@ -226,11 +227,11 @@ class FileStore:
         try:
             for path in paths:
                 with path.open("r+b") as file:  # Windows flushes only what is open for writing
-                    os.fsync(file.fileno())
+                    flush_file(file)
         except OSError as error:
             raise _full(error) from error
         for folder in (self._folder / "chunks", *(path.parent for path in paths)):
-            _flush_names(folder)
+            flush_names(folder)
 
     def spare(self, file_id: str) -> None:
         """Protect a file from :meth:`sweep` for FILES_ARCHIVED_SECONDS.
@@ -418,19 +419,6 @@ class Incoming:
             self._open = False
             os.close(self._file)
         self._store._discard_chunk(self._size, self._path)
-
-
-def _flush_names(folder: Path) -> None:
-    """Flush a folder's list of names to the disk, where that is possible.
-
-    Windows cannot open a folder, and some file systems cannot flush one.
-    """
-    with suppress(OSError):
-        descriptor = os.open(folder, os.O_RDONLY)
-        try:
-            os.fsync(descriptor)
-        finally:
-            os.close(descriptor)
 
 
 def _full(error: OSError) -> FileError:

@@ -29,7 +29,6 @@ from urllib.parse import parse_qs, urlsplit
 import msgspec
 
 from ftweb.app.machine.door import DoorState
-from ftweb.bridge.access.gate import Admission, Gate
 from ftweb.bridge.access.security import BUNDLE_PATH
 from ftweb.bridge.base.bundle import Bundle, read_bundle
 from ftweb.bridge.base.config import (
@@ -47,10 +46,12 @@ from ftweb.bridge.group.nats_links import visit
 from ftweb.bridge.group.tls import TlsContexts, TlsWire
 from ftweb.bridge.group.twins import renew_bridge_id
 from ftweb.bridge.nats.address import NatsAddress, parse
+from ftweb.bridge.pages.bundle_access import PROOF_NONCE
 from ftweb.bridge.replica.bootstrap import own_nodes
 from ftweb.errors import AppLoadError, ConnectError, StorageError
 from ftweb.limits import BUNDLE_BYTES, LINKED_BRIDGES, STANDBYS
 from ftweb.protocol import frames
+from ftweb.protocol.proof import Prover
 
 _log = logging.getLogger(__name__)
 
@@ -193,12 +194,9 @@ async def fetch_bundle(presenter: Presenter, welcome: frames.LinkWelcome) -> byt
     """
     if presenter.servers:
         return await _fetch_over_nats(presenter)
-    identity = Identity(
-        guid=welcome.guid, join_token=welcome.join_token, presenter_token=presenter.token
-    )
-    admission = Admission(began=DoorState.load(welcome.door).began, device_id=secrets.token_hex(16))
-    ticket = Gate(identity).ticket(admission)
-    return await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle, ticket)
+    prover = Prover(device_key=secrets.token_hex(16), presenter_token=presenter.token)
+    proof = prover.hello("http", urlsplit(presenter.origin).netloc.lower(), PROOF_NONCE)
+    return await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle, proof)
 
 
 def save_joined(data_dir: Path, welcome: frames.LinkWelcome, data: bytes | None) -> JoinedServer:
@@ -317,10 +315,10 @@ def _load_saved_bundle(data_dir: Path, sha256: str) -> Bundle | None:
         return None
 
 
-def _fetch(origin: str, sha256: str, ticket: str) -> bytes:
+def _fetch(origin: str, sha256: str, proof: str) -> bytes:
     """Download the bundle over HTTP. Blocks, so run it in a thread."""
     request = urllib.request.Request(f"{origin}{BUNDLE_PATH}{sha256}.zip")
-    request.add_unredirected_header("Authorization", f"Bearer {ticket}")
+    request.add_unredirected_header("Authorization", f"Bearer {proof}")
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:
         with opener.open(request, timeout=FETCH_SECONDS) as answer:

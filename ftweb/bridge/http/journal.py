@@ -10,7 +10,6 @@
 from __future__ import annotations
 
 import logging
-import os
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
@@ -19,6 +18,7 @@ import msgspec
 
 from ftweb.app.state import payload
 from ftweb.bridge.base.disk import make_storage_error
+from ftweb.bridge.base.durable import flush_file, flush_names
 from ftweb.bridge.base.private import FILE_MODE
 from ftweb.errors import FrameError, LimitError
 from ftweb.flyweb.wire import Withheld
@@ -113,8 +113,10 @@ class HttpJournal:
             self._path.touch(FILE_MODE)
             with self._path.open("ab") as file:
                 file.writelines(lines)
-                file.flush()
-                os.fsync(file.fileno())
+                is_new = file.tell() == sum(map(len, lines))
+                flush_file(file)
+            if is_new:
+                flush_names(self._path.parent)
         except OSError as error:
             self._warn(make_storage_error(self._path.parent, error).message)
 

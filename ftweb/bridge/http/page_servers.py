@@ -105,11 +105,13 @@ class _Pages:
     Attributes:
         home: the address of the device that published the server.
         state: what the next page is given; None if there is none.
+        assignments: how often it has been changed.
     """
 
     def __init__(self, name: str, home: str, state: Json) -> None:
         self.home = home
         self.state = state
+        self.assignments = 0
         self._name = name
         self._port = 0
         self._pages: list[_Page] = []
@@ -139,6 +141,7 @@ class _Pages:
         """A page has changed the state; only the one that answers may."""
         if page is self._pages[0] and self.state is not None:
             self.state = state
+            self.assignments += 1
 
     async def wait_until_gone(self) -> None:
         """Wait until no page is left."""
@@ -310,7 +313,8 @@ class PageServers:
             listener = stack.enter_context(listen(self._config.host, 0))
             port: int = listener.getsockname()[1]
             hosts = AllowedHosts(port=port, names=[host_name(wanted.name).rstrip(".")])
-            app = SecurityMiddleware(_without_cookies(Forwarder(pages)), hosts)
+            forwarder = Forwarder(pages, count_writes=lambda: pages.assignments)
+            app = SecurityMiddleware(_without_cookies(forwarder), hosts)
             await stack.enter_async_context(run_http_server(app, listener))
             stack.callback(asyncio.create_task(hosts.follow_addresses()).cancel)
             if self._config.mdns:

@@ -35,13 +35,21 @@ WAITING_PAGE: Final = b"""<!doctype html>
 """Replaces the plain text of a 503 when a browser asks for a page."""
 
 
-async def refuse(scope: Scope, receive: Receive, send: Send, status: int) -> None:
-    """Answer with one of :data:`REFUSALS`; a WebSocket too, before it is accepted."""
+async def refuse(
+    scope: Scope, receive: Receive, send: Send, status: int, *, may_be_done: bool = False
+) -> None:
+    """Answer with one of :data:`REFUSALS`; a WebSocket too, before it is accepted.
+
+    ``may_be_done`` says that a host was lost with the request, so a browser must not repeat it
+    by itself.
+    """
     code, text = REFUSALS[status]
+    if may_be_done and status == 503:
+        text = "The host has gone while this was under way. It may have been done. Reload to retry."
     body, media_type = f"{code}: {text}\n".encode(), b"text/plain"
     headers = []
     wants_page = b"text/html" in dict(scope["headers"]).get(b"accept", b"")
-    if status == 503 and scope.get("method") == "GET" and wants_page:
+    if status == 503 and scope.get("method") == "GET" and wants_page and not may_be_done:
         body, media_type = WAITING_PAGE, b"text/html"
         headers.append((b"refresh", str(RETRY_SECONDS).encode()))
     headers += [

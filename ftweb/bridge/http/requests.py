@@ -9,7 +9,7 @@ Every request for the app comes through here, except those for its page files.
 - If the host dies before the response begins, the request goes to the next host only if that is
   safe: its method is idempotent (RFC 9110, section 9.2.2) or it has an ``Idempotency-Key``, and
   the body can be sent again. Otherwise the client gets 503, since the request may have taken
-  effect.
+  effect. It is marked as a repeat, so that it cannot write twice (:mod:`ftweb.flyweb.route`).
 - If the host dies during a download, the next host continues from the next byte, provided that the
   app allows it (:mod:`ftweb.bridge.http.resume`). Otherwise the client's connection is closed
   early, so that nobody takes a part for the whole.
@@ -64,9 +64,17 @@ class Forwarder:
     """ASGI application that forwards requests and WebSockets to the host.
 
     ``has_ended_host`` tells whether the node with an id was ended by a method and path.
+    ``count_writes`` is for hosts that cannot undo a repeat's writes: a request is repeated only if
+    that count has not changed since it came.
     """
 
-    def __init__(self, channels: Hosts, has_ended_host: HasEnded = lambda *_: False) -> None:
+    def __init__(
+        self,
+        channels: Hosts,
+        has_ended_host: HasEnded = lambda *_: False,
+        count_writes: Callable[[], int] = lambda: 0,
+    ) -> None:
+        self._count_writes = count_writes
         self._has_ended_host = has_ended_host
         self._channels = channels
         self._open: Counter[str] = Counter()
@@ -78,7 +86,7 @@ class Forwarder:
                 await refuse(scope, receive, send, status)
             elif scope["type"] == "http":
                 request = _Request(self._channels, scope, receive, send, self.window)
-                await request.answer(self._has_ended_host)
+                await request.answer(self._has_ended_host, self._count_writes)
             else:
                 await serve_websocket(self._channels, scope, receive, send, self.window)
 
@@ -136,7 +144,8 @@ class _Request:
                 self._safe_again |= bool(value)
         self._progress = DownloadProgress(scope)
 
-    async def answer(self, has_ended_host: HasEnded) -> None:
+    async def answer(self, has_ended_host: HasEnded, count_writes: Callable[[], int]) -> None:
+        writes = count_writes()
         if self._too_large:
             await self._refuse(413)
             return
@@ -150,9 +159,7 @@ class _Request:
                 await self._refuse(503)
                 return
             opened = describe_request(
-                self._scope,
-                window=self._window,
-                headers=self._progress.headers() if self._progress.begun else None,
+                self._scope, window=self._window, headers=self._make_headers()
             )
             stream = channel.open(opened, ended=not self._has_body)
             pump = asyncio.get_running_loop().create_task(self._pump(stream, asks=opened.asks))
@@ -167,6 +174,18 @@ class _Request:
                 self._lost_at.append(channel.node_id)
             if not await self._may_retry(status):
                 return
+            if self._lost_at and count_writes() != writes:
+                await self._refuse(503)
+                return
+
+    def _make_headers(self) -> wire.Headers:
+        """Return the headers for the next attempt."""
+        given = self._progress.headers() if self._progress.begun else self._scope["headers"]
+        headers = [header for header in given if header[0] != wire.REPEAT_HEADER]
+        if self._lost_at:
+            repeat: wire.Repeat = "resumed" if self._progress.begun else "unanswered"
+            headers.append((wire.REPEAT_HEADER, repeat.encode()))
+        return headers
 
     async def _may_retry(self, status: str) -> bool:
         """Whether to retry after a host refused or was lost. If not, this ends the response."""
@@ -330,7 +349,9 @@ class _Request:
         if self._progress.begun:
             self._abort()
         else:
-            await refuse(self._scope, self._receive, self._send, status)
+            await refuse(
+                self._scope, self._receive, self._send, status, may_be_done=bool(self._lost_at)
+            )
 
     def _abort(self) -> None:
         """Close the client's connection in mid-response."""

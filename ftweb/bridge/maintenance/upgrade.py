@@ -34,7 +34,9 @@ from ftweb.bridge.base.private import DATABASE_FILE, DIRECTORY_MODE
 from ftweb.bridge.maintenance.migrate import run_migrations, run_upgrades
 from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.errors import AppLoadError
 from ftweb.rejoin.genesis import apply_log, is_site
+from ftweb.rejoin.restart import find_founders
 from ftweb.replica.storage import Saved
 
 _log = logging.getLogger(__name__)
@@ -64,14 +66,31 @@ def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> R
     if saved is not None and (old := apply_log(saved, Machine())).guid:
         check_not_newer(old.version, config.version)
         if old.disk.files and not disk_for:
-            _log.warning(
-                "The data has a database or a folder that the app does not declare. It is kept, "
-                "and every standby is sent it."
-            )
+            _check_undeclared(old.disk, config)
         is_due = records.is_outdated(old) or not old.disk.prepared_for.startswith(disk_for)
-        if is_due and not _is_site(saved, config):
+        awaits_others = config.on_quorum_loss == "wait" and (is_site(saved) or find_founders(old))
+        if is_due and not awaits_others:
             storage.save(records.build_next_epoch(records.new_node_id()))
     return records
+
+
+def _check_undeclared(disk: DiskImage, config: BridgeConfig) -> None:
+    """Refuse saved files of an app that has dropped its declarations, if any device may host.
+
+    The declarations were what kept hosting, and so these files, to trusted devices.
+    """
+    names = dict.fromkeys(name.partition("/")[0] for name in disk.files if not name.endswith("/"))
+    if not names:
+        return
+    found = f"The data has {', '.join(names)}, which the app no longer declares."
+    if config.helpers is None:
+        raise AppLoadError(
+            f"{found} Any phone that joins would be sent that. Put server.database() or "
+            'server.folder() back, add hosting="trusted" to init_server(), or start on new data '
+            "with --data.",
+            code="upgrade_failed",
+        )
+    _log.warning("%s That is kept, and the devices that may host are sent it.", found)
 
 
 def _is_site(saved: Saved | None, config: BridgeConfig) -> bool:

@@ -27,16 +27,22 @@ from __future__ import annotations
 import gzip
 import hashlib
 import json
+import logging
 from collections.abc import Iterator, MutableMapping
 from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import chain
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from ftweb.app.disk.path_list import advise_listing
 from ftweb.bridge.access.security import BUNDLE_PATH, Receive, Scope, Send
 from ftweb.bridge.base.bundle import Bundle
+from ftweb.bridge.base.selection.pages import PAGES
 from ftweb.bridge.pages import host_page
 from ftweb.errors import AppLoadError
+
+_log = logging.getLogger(__name__)
 
 PIECE_BYTES = 64 * 1024
 """Uvicorn's high-water mark: a larger piece would be copied whole into its buffer."""
@@ -177,6 +183,7 @@ class Assets:
         """The app's newest version."""
         self.runtime_url = f"/ftweb/runtime/{build}/"
         self._table: dict[str, Asset] = {}
+        self._explained: set[str] = set()
         for name, path in _runtime_files(runtime_dir):
             body = path.read_bytes()
             packed = path.with_name(path.name + ".gz")
@@ -185,6 +192,8 @@ class Assets:
                 body,
                 cache=IMMUTABLE,
                 gzipped=packed.read_bytes() if packed.is_file() else None,
+                # A zip for which the build has made no .gz is compressed already.
+                level=0 if name.endswith(".zip") else 6,
             )
             self._table[self.runtime_url + name] = asset
             if name in PUBLIC:
@@ -215,6 +224,18 @@ class Assets:
         """The asset at exactly this URL path."""
         return self._newest.get(path) or self._table.get(path)
 
+    def _explain_absence(self, path: str) -> str:
+        """Return why nothing is at an address. If a file is, name its line, also in the log."""
+        name, selection = PAGES + path.removeprefix("/"), self.bundle.selection
+        listable = (one.name for one in selection.withheld if one.may_be_listed)
+        if name not in chain(selection.sent, selection.unlisted, selection.stand_ins, listable):
+            return "There is nothing at this address."
+        text = f"{name} is not served. {advise_listing(name)}"
+        if name not in self._explained:
+            self._explained.add(name)
+            _log.warning("%s", text)
+        return text
+
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
             await receive()
@@ -230,7 +251,7 @@ class Assets:
         if asset is None and scope["path"] in ("/favicon.ico", "/icon.svg"):
             asset = _ICON
         if asset is None:
-            await _plain(send, 404, "There is nothing at this address.")
+            await _plain(send, 404, self._explain_absence(scope["path"]))
             return
         accepted, if_none_match = b"", b""
         for name, value in scope["headers"]:

@@ -233,12 +233,11 @@ def _close_unless_open(connection: socket.socket, opening: asyncio.Task[bool]) -
 
 def uvicorn_config(app: App, proxy: Proxy | None = None) -> uvicorn.Config:
     """The settings shared by all HTTP servers of a bridge."""
-    reader = None if proxy is None else ProxyReader(proxy)
+    reader = ProxyReader(proxy)
 
     async def answer(scope: Scope, receive: Receive, send: Send) -> None:
         connection: HttpConnection = scope["state"].pop(_CONNECTION)
-        if reader is not None:
-            reader.mark(scope)
+        reader.mark(scope)
         await connection.answer(app, scope, receive, send)
 
     return uvicorn.Config(

@@ -24,11 +24,13 @@ field           meaning
 ==============  ================================================================================
 
 A bridge that lacks a quorum only until it has caught up with the others adds ``catching_up``.
+One of a site adds ``machines``: of how many a majority must confirm each write.
 A bridge that has answered requests early adds its counts of them (:mod:`ftweb.relay.early`).
 One with ``--nats`` adds ``nats_servers``, and ``nats_connected``: how many of them it can use now.
 
 The answer is 200, or 503 if ``status`` is ``failed``. Apart from counts it says no more than the
-mDNS record, so it needs no token. A proxy asks :mod:`.readiness` instead.
+mDNS record, so it needs no token. A proxy's visitors cannot hear that record, and get only
+``status``. The proxy itself asks :mod:`.readiness` instead.
 """
 
 from __future__ import annotations
@@ -40,6 +42,7 @@ from starlette.responses import JSONResponse, Response
 
 from ftweb import __version__
 from ftweb.bridge.access.security import AllowedHosts
+from ftweb.bridge.base.proxy import PROXIED
 from ftweb.bridge.group.group import BridgeGroup
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -97,12 +100,13 @@ class Health:
             **self._group.report(),
         }
         report |= {"catching_up": True} if relay.life.is_catching_up else {}
+        report |= {"machines": relay.life.machines} if relay.life.machines else {}
         return report if early is None else {**report, "early": early}
 
     async def answer(self, request: Request) -> Response:
         report = self.report()
         return JSONResponse(
-            report,
+            {"status": report["status"]} if PROXIED in request.scope else report,
             status_code=503 if report["status"] == "failed" else 200,
             headers={"cache-control": "no-store"},
         )

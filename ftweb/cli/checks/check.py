@@ -12,7 +12,7 @@ import re
 import sys
 import traceback
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypedDict
 
@@ -20,6 +20,8 @@ import msgspec
 from msgspec import inspect as types
 
 from ftweb.app import Server, load_app
+from ftweb.app.api.loader import uses_disk
+from ftweb.app.disk.workspace import COPY_PREFIX
 from ftweb.app.native_lock import NativeLock
 from ftweb.app.web_app import read_web_app
 from ftweb.bridge.base.app_process import UnfinishedJobError, run_app_job
@@ -27,9 +29,11 @@ from ftweb.bridge.base.escapes import escape_controls
 from ftweb.cli.checks import web_project
 from ftweb.cli.checks.newer_python import TOO_NEW, refuse_newer_python
 from ftweb.cli.checks.notes import collect_notes
-from ftweb.cli.checks.tabs import guard
+from ftweb.cli.checks.read_variables import VariableRecord
+from ftweb.cli.checks.tabs import guard, import_as_at_boot
 from ftweb.errors import AppLoadError
 from ftweb.flyweb.wsgi import kind_of
+from ftweb.native.machine_files import MachineFileGuard
 from ftweb.tab.patches import Place
 
 if TYPE_CHECKING:
@@ -45,6 +49,8 @@ IMPORTS = 8
 """How often a web app is imported at most, to find all the modules that it lacks."""
 
 SHOWN_FRAMES = 4
+
+ONLY_IN_TABS = "Only in a tab"
 
 NATIVE_ADVICE = "`ftweb run --native` runs it in this machine's own Python, without a tab."
 
@@ -97,6 +103,8 @@ class AppFacts:
     """The types of its requests, if they were asked for."""
     why_not_in_tabs: str = ""
     """Empty unless only native hosts can run it."""
+    variables: dict[str, tuple[str, int]] = field(default_factory=dict)
+    """The file and line that reads each environment variable."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -127,12 +135,14 @@ def check_app(
     timeout: float = IMPORT_SECONDS,
     typescript: bool = False,
     native: bool | None = None,
+    is_for_start: bool = False,
 ) -> AppFacts:
     """Import an app in another process.
 
     Args:
         native: it is enough if a native host can run it. By default that is so if the last check
             has found that only one can, or has chosen versions for one.
+        is_for_start: it must get the variables that it reads (:mod:`.withheld`).
 
     Raises:
         AppLoadError: ``app_missing``, ``app_broken`` (with file and line) and so on.
@@ -148,13 +158,20 @@ def check_app(
             code="app_missing",
         )
     from ftweb.bridge.base.bundle import note_declared_data  # late: the child must not load it
+    from ftweb.cli.checks.full_paths import refuse_full_paths_in_settings
     from ftweb.cli.checks.native_packages import load_native_lock, save_native_lock
 
-    job, lock = _CheckJob(typescript=typescript), NativeLock()
-    if any(load_native_lock(app_dir)) if native is None else native:
+    if is_for_start:  # the import would fail with vaguer advice
+        refuse_full_paths_in_settings(app_dir, ())
+    native = any(load_native_lock(app_dir)) if native is None else native
+    job = _CheckJob(typescript=typescript, is_for_start=is_for_start, is_for_native_host=native)
+    lock = NativeLock()
+    if native:
         found, packages, lock = _check_for_native_host(app_dir, job, timeout)
     else:
         found, packages = _check_for_tabs(app_dir, job, timeout)
+    if is_for_start:
+        refuse_full_paths_in_settings(app_dir, found["databases"] + found["folders"])
     save_native_lock(app_dir, lock)
     note_declared_data(app_dir, databases=found["databases"], folders=found["folders"])
     found["notes"][:0] = collect_notes(_describe_packages, packages, is_web_app=is_web_app)
@@ -166,11 +183,13 @@ def _check_for_native_host(
 ) -> tuple[dict[str, Any], Packages, NativeLock]:
     """Import an app as a tab would, or else as a native host would."""
     from ftweb.cli.checks.native_packages import prepare_for_native_host  # late, as above
+    from ftweb.cli.checks.withheld import describe_laptop_variables
 
     packages, lock = prepare_for_native_host(app_dir)
     if not lock.reason:
         if not isinstance(found := _import_app(app_dir, job, timeout), _Failure):
-            return found, packages, lock
+            unlike = describe_laptop_variables(app_dir, found["variables"])
+            return found, packages, lock._replace(reason=unlike)
         # The rest is advice, and the path would make bundles differ.
         reason = re.split(
             r"\. (?=[A-Z])", found.message.replace(f"{app_dir.absolute()}{os.sep}", "")
@@ -254,7 +273,8 @@ def _explain_failures(
 def _is_only_in_tabs(failure: _Failure) -> bool:
     """Return whether an import has failed for want of something that any other Python has."""
     modules = (name.partition(".")[0] for name in failure.missing)
-    return bool(re.search(rf"\ba thread|\bthreads\b|{TOO_NEW}", failure.message)) or any(
+    signs = rf"\ba thread|\bthreads\b|{TOO_NEW}|^{ONLY_IN_TABS}"
+    return bool(re.search(signs, failure.message)) or any(
         name in sys.stdlib_module_names for name in modules
     )
 
@@ -263,6 +283,8 @@ def _import_app(app_dir: Path, job: _CheckJob, timeout: float) -> dict[str, Any]
     """Have a child import the app, and return its facts or why that has failed."""
     from ftweb.bridge.base.absent import find_absent_files  # late, as above
     from ftweb.bridge.pages.assets import find_runtime
+    from ftweb.cli.checks.requirements import find_requirements
+    from ftweb.cli.checks.withheld import refuse_withheld_variables
 
     absent = map(os.fsencode, find_absent_files(app_dir.absolute()))
     job = msgspec.structs.replace(job, absent=list(absent))
@@ -283,7 +305,41 @@ def _import_app(app_dir: Path, job: _CheckJob, timeout: float) -> dict[str, Any]
             f"{name} ended Python while it was imported (status "
             f"{error.status}){f': {error.last_words}' if error.last_words else '.'}"
         ) from None
+    if failure and failure.missing and web_app and find_requirements(app_dir) is None:
+        failure = _advise_requirements(failure)
+    if job.is_for_start and not (failure and failure.missing):
+        refuse_withheld_variables(app_dir, facts["variables"], native=job.is_for_native_host)
+    if failure is None and job.judges_django_errors:
+        failure = _compare_django_errors(app_dir, facts, timeout)
     return failure or facts
+
+
+def _advise_requirements(failure: _Failure) -> _Failure:
+    """Say how to name packages, for a web app that lacks one and has no list of them."""
+    is_standard = failure.missing[0].partition(".")[0] in sys.stdlib_module_names
+    if is_standard or "--requirements" in failure.message:
+        return failure
+    advice = (
+        "The project's folder has no requirements.txt or pyproject.toml. If its packages are "
+        "listed elsewhere, add: --requirements FILE"
+    )
+    return replace(failure, message=f"{failure.message.rstrip('.?')}. {advice}")
+
+
+def _compare_django_errors(app_dir: Path, facts: dict[str, Any], timeout: float) -> _Failure | None:
+    """Return a failure if Django's system check has errors only within the limits of a tab."""
+    errors = [note for note in facts["notes"] if note.startswith(web_project.DJANGO_SAYS)]
+    if not errors:
+        return None
+    unlimited = _import_app(app_dir, _CheckJob(place="job"), timeout)
+    if isinstance(unlimited, _Failure):
+        return None
+    if not (errors := [note for note in errors if note not in unlimited["notes"]]):
+        return None
+    message = f"{ONLY_IN_TABS}, {' '.join(errors)}"
+    return _Failure(
+        code="app_broken", message=message, missing=[], modules=facts["modules"], traceback=""
+    )
 
 
 class _CheckJob(msgspec.Struct, frozen=True, kw_only=True):
@@ -298,6 +354,16 @@ class _CheckJob(msgspec.Struct, frozen=True, kw_only=True):
     absent: list[bytes] = []
     """Files and folders that tabs lack."""
     typescript: bool = False
+    is_for_start: bool = False
+    is_for_native_host: bool = False
+
+    @property
+    def judges_django_errors(self) -> bool:
+        """Whether an error of Django's system check that only tabs have makes the import fail.
+
+        Work on the data, such as a backup, does not need the app to serve.
+        """
+        return self.place == "check" and (self.is_for_start or self.is_for_native_host)
 
     def run(self, folder: Path) -> tuple[dict[str, Any], _Failure | None]:
         sys.dont_write_bytecode = True  # also for what is imported after the app
@@ -305,22 +371,30 @@ class _CheckJob(msgspec.Struct, frozen=True, kw_only=True):
             from ftweb.cli.checks.declarations import declarations  # before the guard: tabs lack it
         absent = [os.fsdecode(name) for name in self.absent]
         record = None if read_web_app(folder) is None else web_project.ImportRecord()
+        variables = VariableRecord(folder)
+        if self.is_for_start:
+            MachineFileGuard(None if uses_disk(folder) else folder, is_web_app=record is not None)
         if self.place == "check" and self.runtime:
             refuse_newer_python(folder)
             guard(folder, Path(os.fsdecode(self.runtime)), self.faked)
         try:
+            if self.place == "check":
+                import_as_at_boot(folder)
             server = load_app(folder, outlined=True, absent=absent)
             facts = _list_facts(server)
             if record is not None:
                 web_project.import_django_views(server, folder)
                 record.check_databases(server)
                 facts["modules"] = list(record.modules)
-            facts["notes"] = web_project.describe_settings(server, is_web_app=record is not None)
+            facts["notes"] = web_project.describe_settings(
+                server, is_web_app=record is not None, needs_modules=self.judges_django_errors
+            )
             if self.typescript:
                 facts["typescript"] = declarations(server)
         except AppLoadError as error:
-            return {}, _describe_failure(error, folder, list(record.modules if record else ()))
-        return facts, None
+            failure = _describe_failure(error, folder, list(record.modules if record else ()))
+            return {"variables": variables.list_places()}, failure
+        return facts | {"variables": variables.list_places()}, None
 
 
 def _list_facts(server: Server) -> dict[str, Any]:
@@ -378,7 +452,7 @@ def _describe_failure(error: AppLoadError, folder: Path, modules: list[str]) -> 
     shown = [(one.filename, one.lineno or 0, one.name, one.line) for one in last[-SHOWN_FRAMES:]]
     text = "".join(traceback.format_list(shown)).rstrip()
     text = re.sub(
-        rf'(?<=File ")[^"]*ftweb-\w+.{re.escape(folder.resolve().name)}',
+        rf'(?<=File ")[^"]*{COPY_PREFIX}\w+.{re.escape(folder.resolve().name)}',
         lambda _: str(folder),
         text,
     )

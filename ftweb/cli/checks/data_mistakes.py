@@ -17,11 +17,11 @@ from ftweb.app.web_app import advise_declaring, is_in_memory
 
 _WRITING_MODE: Final = re.compile(r"[bt]?([wax][bt+]*|r[bt]?\+[bt]?)")
 _SCRATCH: Final = re.compile(r"te?mp(?!l)|/dev/|devnull", re.IGNORECASE)
-_LOST: Final = "is lost with the host. Add"
+_LOST: Final = "cannot be kept, so its request will fail. Add"
 _COMPUTED: Final = re.compile(r"[{%]|^(/|~|[A-Za-z]:|\.\.)")
 """A pattern, or a path that is not from the app's directory, and so cannot be declared."""
 _IN_PAGES: Final = (
-    "A file written here is lost with the host, and pages/ cannot be kept. Put it into another "
+    "A request that writes this file will fail, and pages/ cannot be kept. Put it into another "
     'folder, and add this line to app.py: server.folder("files")'
 )
 _NO_SHELVE: Final = "shelve.open() needs dbm, and tabs have none. Use sqlite3 or the state."

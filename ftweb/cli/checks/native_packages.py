@@ -3,7 +3,8 @@
 - uv chooses the versions for all systems at once, whatever tabs can run. They travel in the bundle
   (:mod:`ftweb.app.native_lock`), and each machine fetches its own wheels.
 - A package from a folder or a file of this machine travels as a wheel.
-- The project has such an environment too, in which the app is checked and migrated.
+- The project has such an environment too, in which the app is checked and migrated. The first
+  machine's host gets a copy of that, so what has passed the check starts without the index.
 - A machine that cannot install them does without an environment, if the bundle has the same
   versions for tabs and none has compiled code.
 """
@@ -22,7 +23,7 @@ from typing import Final
 
 import click
 
-from ftweb.app.api.loader import KEPT, SITE, TABS
+from ftweb.app.api.loader import HERE, KEPT, SITE, TABS
 from ftweb.app.native_lock import SAVED_NATIVE_LOCK, NativeLock
 from ftweb.bridge.base.bundle import TABS_LACK, Bundle
 from ftweb.bridge.base.disk import make_storage_error
@@ -46,7 +47,7 @@ from ftweb.cli.checks.requirements import (
     load_requirements,
     normalise_name,
 )
-from ftweb.cli.checks.uv import UvError, run_uv
+from ftweb.cli.checks.uv import NO_NETWORK, UvError, run_uv
 from ftweb.errors import AppLoadError
 from ftweb.native.folder import OWN_WHEELS, HostFolder
 
@@ -96,17 +97,19 @@ def prepare_for_native_host(app_dir: Path) -> tuple[Packages, NativeLock]:
     try:
         pins = _prepare_project(app_dir, listing.absolute(), saved.pins)
     except (UvError, AppLoadError) as error:
-        reason = error.reason if isinstance(error, UvError) else error.message
+        reason = _explain(error) if isinstance(error, UvError) else error.message
         message = f"Cannot install the packages in {listing}: {reason}"
         # An app that has so far run in tabs can then get a native host without the index or uv.
         if has_current_lock(app_dir, listing):
-            click.echo(f"Note: {message}\nThe host takes the versions that tabs have.", err=True)
+            note = f"{message.rstrip()}\nThe host takes the versions that tabs have."
+            click.echo(f"Note: {note}", err=True)
             return prepare(app_dir), NativeLock()
         raise AppLoadError(message, code="packages_failed") from None
     except OSError as error:
         message = f"The packages of the app cannot be kept in {app_dir}: {error.strerror}."
         raise AppLoadError(message, code="packages_failed") from None
     is_known = saved.pins == pins and saved.reason.startswith(TABS_LACK)
+    is_known &= NO_NETWORK.search(saved.reason) is None  # the index may be back
     reason = saved.reason if is_known else _prepare_for_tabs(app_dir)
     return Packages(tuple(list_pins(pins))), NativeLock(reason, pins)
 
@@ -137,7 +140,10 @@ def _prepare_project(app_dir: Path, listing: Path, earlier: str) -> str:
         click.echo(f"Choosing versions for {listing.name} that run without a browser.", err=True)
         (app_dir / KEPT).mkdir(exist_ok=True)
         (app_dir / KEPT / ".gitignore").write_text("*\n", "utf-8")
-        pins = asked.native_stamp + _choose_versions(app_dir, asked, pins)
+        pins = asked.native_stamp + asked.asked_comment + _choose_versions(app_dir, asked, pins)
+    if not venv.is_usable() and venv.is_relocatable():  # the project or ftweb has moved
+        venv.link_to_ftweb()
+        venv.link_packages()
     if not (venv.is_usable() and venv.read_pins() == pins):
         click.echo("Fetching the app's packages for this machine.", err=True)
         venv.create()
@@ -151,9 +157,10 @@ def _choose_versions(app_dir: Path, asked: Requirements, earlier: str) -> str:
     wanted, wheels = f"{asked.wanted}\n{asked.locked}", app_dir / KEPT / OWN_WHEELS
     # uv keeps the versions and hashes that its output has already.
     hashed = [one for one in list_entries(wanted) if " --hash" in one and list_pins(one)]
+    kept = list_pins(asked.drop_changed(earlier or _read_lock_of_tabs(app_dir)))
     files = {
         "wanted.txt": wanted,
-        "chosen.txt": "\n".join(hashed or list_pins(earlier or _read_lock_of_tabs(app_dir))),
+        "chosen.txt": "\n".join(hashed or kept),
         "constraints.txt": asked.constraints + _NEEDED_BY_HOST,
         "excludes.txt": "ftweb",
     }
@@ -195,10 +202,13 @@ def _pack_if_local(app_dir: Path, entry: str, wheels: Path) -> str:
     return f"./{OWN_WHEELS}/{source.name}{marker[0] if marker else ''}"
 
 
-def install_for_host(data_dir: Path, bundle: Bundle) -> None:
+def install_for_host(data_dir: Path, bundle: Bundle, *, app_dir: Path | None = None) -> None:
     """Give the native host of a data directory the packages of this bundle.
 
     A host that runs another bundle meanwhile keeps its own.
+
+    Args:
+        app_dir: the project from which the bundle was just made, if it is on this machine.
 
     Raises:
         AppLoadError: ``packages_failed``.
@@ -208,7 +218,7 @@ def install_for_host(data_dir: Path, bundle: Bundle) -> None:
     venv = VirtualEnvironment(folder.locate_venv(bundle.tab_data))
     try:
         folder.remove_other_venvs(venv.path)
-        if not venv.is_usable():
+        if not (venv.is_usable() or (app_dir and _copy_from_project(app_dir, bundle, venv))):
             with zipfile.ZipFile(io.BytesIO(bundle.tab_data)) as archive:
                 _install_from_bundle(archive, bundle.native_lock.pins, venv)
     except OSError as error:
@@ -216,6 +226,22 @@ def install_for_host(data_dir: Path, bundle: Bundle) -> None:
     finally:
         if not venv.is_usable():  # or the host would take it
             shutil.rmtree(venv.path, ignore_errors=True)
+
+
+def _copy_from_project(app_dir: Path, bundle: Bundle, venv: VirtualEnvironment) -> bool:
+    """Give a host the packages with which its app was checked. Return whether there are such."""
+    own, pins = VirtualEnvironment.of_project(app_dir), bundle.native_lock.pins
+    if pins and own.is_relocatable() and own.read_pins() == pins:
+        venv.copy_from(own)
+        return True
+    # No versions could be chosen for a native host, so the check took those of tabs.
+    checked = app_dir / KEPT / HERE
+    if not pins and (checked / LOCK).is_file() and not own.read_pins():
+        venv.create()
+        shutil.copytree(checked / SITE, venv.packages, dirs_exist_ok=True)
+        shutil.copyfile(checked / LOCK, venv.path / PINS)
+        return True
+    return False
 
 
 def _install_from_bundle(archive: zipfile.ZipFile, pins: str, venv: VirtualEnvironment) -> None:
@@ -241,12 +267,14 @@ def _install_from_bundle(archive: zipfile.ZipFile, pins: str, venv: VirtualEnvir
         archive.extractall(venv.path, [name for name in names if name.startswith(prefix)])
         # There uv finds the project's settings, if this is the first machine.
         _install(pins, venv, wheels=venv.path / prefix, folder=Path(), is_complete=not own)
-    except AppLoadError as error:
+    except (UvError, AppLoadError) as error:
+        reason = _explain(error) if isinstance(error, UvError) else error.message
+        message = f"Cannot install the app's packages on this machine: {reason}"
         if not (is_pure and found and _has_all_pins(of_tabs, pins)):
-            raise
+            raise AppLoadError(message, code="packages_failed") from None
         click.echo(
-            f"Note: {error.message}\nThe host takes the same versions from the app's bundle. Its "
-            "subprocesses will not find those.",
+            f"Note: {message.rstrip()}\nThe host takes the same versions from the app's bundle. "
+            "Its subprocesses will not find those.",
             err=True,
         )
 
@@ -270,6 +298,9 @@ def _install(
 
     Args:
         is_complete: the pins include all that they depend on.
+
+    Raises:
+        UvError: they cannot be installed.
     """
     wheels.mkdir(parents=True, exist_ok=True)
     listing = venv.path / "requirements.txt"
@@ -278,15 +309,21 @@ def _install(
         *("pip", "install", "--requirements", str(listing), "--python", str(venv.python)),
         *("--compile-bytecode", *["--no-deps"] * is_complete),
     )
-    try:
-        _run_preferring(("--offline",), command, folder, wheels)
-    except UvError as error:
-        raise AppLoadError(
-            f"Cannot install the app's packages on this machine: {error.reason.strip()}\nFor its "
-            "first start with --native it has to reach the package index.",
-            code="packages_failed",
-        ) from None
+    _run_preferring(("--offline",), command, folder, wheels)
     (venv.path / PINS).write_text(pins, "utf-8")
+
+
+def _explain(error: UvError) -> str:
+    """Return uv's error with its remedy, in lines that the terminal is to keep."""
+    advice = ""
+    if error.is_build_failure:
+        advice = (
+            f"{error.package or 'That package'} has no wheel for this Python, and its own build "
+            "has failed. Take a version that has a wheel, or install what the build lacks.\n"
+        )
+    elif error.lacks_network:
+        advice = "To get them the first time, this machine has to reach the package index.\n"
+    return f"{error.reason}\n{advice}"
 
 
 def _run_preferring(

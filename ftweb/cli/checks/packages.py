@@ -1,8 +1,9 @@
 """Installs the packages that an app asks for, in versions that tabs can run.
 
 - uv chooses the versions for Pyodide's platform and writes them to ``requirements.lock``, with
-  their hashes. It does so again when the requirements have changed. Authors commit both files. A
-  web app's lock is in ``.ftweb``, since its project is to stay as it is.
+  their hashes. It does so again when the requirements have changed, and keeps the versions of
+  those whose lines have not. Authors commit both files. A web app's lock is in ``.ftweb``, since
+  its project is to stay as it is.
 - A native host's versions, or else those in ``uv.lock``, are taken where tabs can run them.
 - An older version with a wheel is better than a newer one without. But what the app itself asks
   for never falls behind by a major version, or by a minor one before 1.0.
@@ -199,7 +200,8 @@ class _Installer:
         options = ("--no-verify-hashes",) if self._list_wheel_folders() else ()
         try:
             if self._left_out or not self._native_pins:
-                self._install(HERE, *options)
+                # An app's import writes no byte code, so each would compile the packages anew.
+                self._install(HERE, "--compile-bytecode", *options)
         except UvError as error:
             raise self._make_install_error(error) from None
         return Packages(tuple(list_pins(_read(self._lock))), self._left_out, self._replaced)
@@ -225,7 +227,9 @@ class _Installer:
             r"\S*wanted\.txt:(\d+):\d+", lambda found: lines.get(int(found[1]), ""), error.reason
         )
         return AppLoadError(
-            f"Cannot install the packages in {self._listing}: {reason}{old}", code="packages_failed"
+            f"Cannot install the packages in {self._listing}: {reason}{old}"
+            + "\n" * error.is_build_failure,  # so that the build's errors keep their lines
+            code="packages_failed",
         )
 
     def _find_wheel(self, package: str, *, may_build: bool) -> None:
@@ -291,7 +295,7 @@ class _Installer:
             command += ("--upgrade-package", name)  # or its old hashes would stay
         # uv keeps versions that are locked already.
         own = list_pins(self._native_pins or self._asked.locked)
-        preferred = "\n".join(own) or _read(self._lock)
+        preferred = "\n".join(own) or self._asked.drop_changed(_read(self._lock))
         asked, chosen = (self._write(name, preferred) for name in ("asked.txt", "chosen.txt"))
         locking = [*command, "--output-file", chosen, "--generate-hashes", "--no-annotate"]
         try:
@@ -309,6 +313,7 @@ class _Installer:
             self._uv(*locking, environment=NO_COMPILER)
         comments = [f"# Left out {name}: {why}\n" for name, why in self._left_out.items()]
         comments += (f"# Pyodide's {new} replaces {old}\n" for new, old in self._replaced.items())
+        comments.append(self._asked.asked_comment)
         text = "".join([self._stamp, *comments, _read(self._folder / chosen)])
         self._lock.write_text(text, "utf-8")
         self._is_locked = True
@@ -394,7 +399,7 @@ def _unpin(requirements: str, packages: Sequence[str]) -> str:
 
 
 def _strip_reasons(lock: str) -> str:
-    return re.sub(r"(?m)^# Left out .*\n", "", lock)
+    return re.sub(r"(?m)^# (?:Left out|Asked for:).*\n", "", lock)
 
 
 def _floors(pins: str) -> str:

@@ -37,7 +37,9 @@ from ftweb.cli.checks.sent_files import (
     list_sent_files,
     list_staying_files,
 )
-from ftweb.cli.checks.web_mistakes import find_secret_key_mistakes, find_variable_mistakes
+from ftweb.cli.checks.web_mistakes import find_debug_routes, find_secret_key_mistakes
+from ftweb.cli.datadir import label_of
+from ftweb.cli.sites import UnclearDataError, find_site, was_native
 from ftweb.cli.terminal import quote_path
 from ftweb.cli.web_app import format_arguments
 from ftweb.errors import AppLoadError
@@ -51,13 +53,16 @@ _ABOUT_TABS: Final = re.compile("does not work in a tab|fails in a tab|Tabs have
 
 
 def report_app(
-    app_dir: Path, *, as_json: bool, with_files: bool = False, native: bool = False
+    app_dir: Path, *, as_json: bool, with_files: bool = False, native: bool | None = False
 ) -> None:
-    """Run the command.
+    """Run the command. If ``native`` is None, the app is checked as it was last run.
 
     Raises:
         AppLoadError: the app cannot be run.
     """
+    is_usually_native = was_native(app_dir, name=None, data=None)
+    native = is_usually_native if native is None else native
+    flag = " --native" if native else " --no-native" * is_usually_native
     facts = check_app_thoroughly(app_dir, native=native)
     bundle = make_bundle(app_dir.absolute())
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
@@ -79,11 +84,12 @@ def report_app(
         "simulation": (app_dir / "simulation.py").is_file(),
         "runs_in_tabs": not facts.why_not_in_tabs,
         "notes": notes(app_dir, facts, bundle, native=native)
-        + collect_notes(describe_native_cover, facts, bundle) * native,
+        + collect_notes(describe_native_cover, facts, bundle) * native
+        + collect_notes(_describe_unclear_data, app_dir, facts),
     }
     if with_files:
         found |= {"sent": list_sent_files(bundle), "stays": list_staying_files(app_dir, bundle)}
-    text = json.dumps(found) if as_json else _for_people(found, app_dir, native=native)
+    text = json.dumps(found) if as_json else _for_people(found, app_dir, flag)
     click.echo(escape_controls(text))
     if with_files and not as_json:
         click.echo("\n".join(format_file_lists(found["sent"], found["stays"])))
@@ -92,11 +98,20 @@ def report_app(
 def check_app_thoroughly(app_dir: Path, *, native: bool = False) -> AppFacts:
     """Check an app. If a web app fails, the error also names what its source shows to be next."""
     try:
-        return check_app(app_dir, native=native)
+        return check_app(app_dir, native=native, is_for_start=True)
     except ObstaclesError as error:
         found = collect_notes(_find_further_obstacles, app_dir, error.modules)
         text = "\nNote: ".join([error.message.rstrip("\n"), *found[:NOTES]])
         raise AppLoadError(text + "\n" * ("\n" in text), code=error.code) from None
+
+
+def _describe_unclear_data(app_dir: Path, facts: AppFacts) -> Iterator[str]:
+    """Yield what ``ftweb run`` would ask for, if it could not tell which data is meant."""
+    try:
+        if not label_of(app_dir, facts.name).built_in:
+            find_site(app_dir, facts.name, is_named=False)
+    except UnclearDataError as error:
+        yield " ".join(error.message.replace("This command", "`ftweb run`").split())
 
 
 def _find_further_obstacles(app_dir: Path, modules: Iterable[str]) -> Iterator[str]:
@@ -106,7 +121,6 @@ def _find_further_obstacles(app_dir: Path, modules: Iterable[str]) -> Iterator[s
             source = (app_dir / name).read_bytes()
             mistakes = _find_code_mistakes(source, lambda _: False, web_app, atomic=False)
             yield from (f"{name}:{line}: {text}" for line, text in mistakes)
-    yield from _describe_env_file(app_dir, web_app)
 
 
 def describe_native_cover(facts: AppFacts, bundle: Bundle) -> list[str]:
@@ -131,7 +145,7 @@ def hidden_names(app_dir: Path) -> list[str]:
 
 def notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, native: bool = False) -> list[str]:
     """Warnings about probable mistakes that do not keep an app from starting."""
-    found = collect_notes(_surroundings, app_dir, facts)
+    found = collect_notes(_surroundings, facts)
     found += collect_notes(_mistakes, app_dir.absolute(), facts, bundle)
     if not native and any(map(_ABOUT_TABS.search, found)):
         found.append(NATIVE_ADVICE)
@@ -146,7 +160,7 @@ def notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, native: bool = Fals
     return [*facts.notes, *collect_notes(describe_data_files, bundle, facts.databases), *found]
 
 
-def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
+def _surroundings(facts: AppFacts) -> Iterator[str]:
     """What a web app may take for granted."""
     if facts.unclear_kind:
         yield (
@@ -162,23 +176,6 @@ def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
         yield (
             "aiosqlite needs a thread, and tabs have none. Use sqlite3, a sqlite:/// address, or "
             "--native."
-        )
-    if facts.serves_http:
-        yield from _describe_env_file(app_dir, read_web_app(app_dir))
-
-
-def _describe_env_file(app_dir: Path, web_app: WebApp | None) -> Iterator[str]:
-    if not (app_dir / ".env").is_file():
-        return
-    if web_app is not None and not web_app.environment:
-        yield (
-            "The app does not get .env. To give it those settings, add: --env-file .env. Whoever "
-            "has the join code can then read them."
-        )
-    elif web_app is None:
-        yield (
-            "Tabs get neither .env nor this machine's environment. Put settings such as the secret "
-            "key into a file that is not hidden."
         )
 
 
@@ -244,9 +241,9 @@ def _find_code_mistakes(
         return found
     with contextlib.suppress(ValueError, RecursionError):
         found += find_secret_key_mistakes(tree, given)
+        found += find_debug_routes(tree)
         is_wsgi = web_app is not None and (web_app.target == MANAGE or "wsgi:" in web_app.target)
         found += find_blocking_views(tree, is_wsgi=is_wsgi)
-        found += dict.fromkeys(find_variable_mistakes(tree, given, is_web_app=web_app is not None))
     return found
 
 
@@ -261,20 +258,20 @@ def _describe_web_app(found: dict[str, Any], arguments: str, kept: str) -> str:
         [
             f"{found['name']} can be run: ftweb run {arguments}",
             f"  packages         {', '.join(found['packages']) or 'none'}",
-            f"  keeps            {kept or 'nothing: what it writes is lost with the host'}",
+            f"  keeps            {kept or 'nothing, so a request that writes a file fails'}",
             f"  a host loads     {found['files']} files, {found['bytes'] / 1000:,.1f} kB",
             *(f"Note: {note}" for note in found["notes"]),
         ]
     )
 
 
-def _for_people(found: dict[str, Any], app_dir: Path, *, native: bool) -> str:
+def _for_people(found: dict[str, Any], app_dir: Path, flag: str) -> str:
     pages = [name for name in found["pages"] if name.endswith(".html")]
     own = "" if found["presenter_page"] or not pages else " (the presenter opens it, too)"
     kept = ", ".join([*found["databases"], *found["folders"]])
-    typed, flag = quote_path(app_dir), " --native" * native
+    typed = quote_path(app_dir)
     if (web_app := read_web_app(app_dir)) is not None:
-        return _describe_web_app(found, format_arguments(web_app, typed) + flag, kept)
+        return _describe_web_app(found, format_arguments(web_app, app_dir) + flag, kept)
     lines = {
         "messages": found["messages"] or "none",
         "HTTP": "a web application" if found["http"] else "none",

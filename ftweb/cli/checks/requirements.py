@@ -38,6 +38,10 @@ _CONSTRAINTS: Final = re.compile(r"^-c (file:\S+)$", re.MULTILINE)
 
 _PIN: Final = re.compile(r"^([\w.-]+)==([^\s;]+)", re.MULTILINE)
 
+_NAME: Final = re.compile(r"\w[\w.-]*(?=\s*(?:[\[(<>=!~;@]|--hash|$))")
+
+_ASKED: Final = "# Asked for:"
+
 _BUILT: Final = re.compile(r"(?:^|/)(?:build|dist|[^/]+\.egg-info)/")
 """What building a local package leaves in its folder."""
 
@@ -60,6 +64,35 @@ class Requirements:
     def native_stamp(self) -> str:
         """The first line of the pins that were chosen for a native host from these."""
         return f"# For requirements {self.digest}\n"
+
+    @property
+    def asked_comment(self) -> str:
+        """The line of a lock by which :meth:`drop_changed` tells what has changed since."""
+        return " ".join([_ASKED, *sorted(self._mark_lines())]) + "\n"
+
+    def drop_changed(self, lock: str) -> str:
+        """Return a lock's entries, without the packages whose lines have changed, come or gone.
+
+        uv keeps any locked version that still fits, such as that of a pin which was removed.
+        """
+        found = re.search(rf"(?m)^{_ASKED}(.*)$", lock)
+        marks = self._mark_lines().symmetric_difference(found[1].split()) if found else ()
+        changed = {mark.partition(":")[0] for mark in marks}
+        return "".join(f"{one}\n" for one in list_entries(lock) if _get_name(one) not in changed)
+
+    def _mark_lines(self) -> set[str]:
+        """Return each line's package with a digest, since the line may have a path or a token."""
+        return {
+            f"{name}:{hashlib.sha256(rest.encode()).hexdigest()[:8]}"
+            for entry in list_entries(f"{self.wanted}\n{self.constraints}")
+            if (name := _get_name(entry))
+            for rest in [_NAME.sub("", entry, count=1).replace(" ", "")]
+        }
+
+
+def _get_name(entry: str) -> str:
+    """Return the package that a requirement names; empty for an option or a path."""
+    return normalise_name(found[0]) if (found := _NAME.match(entry)) else ""
 
 
 def load_requirements(app_dir: Path, path: Path) -> Requirements:

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import io
 import zipfile
-from collections.abc import Collection, Iterator
-from pathlib import Path
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from pathlib import Path, PurePosixPath
 from typing import Final, TypedDict
 
-from ftweb.app.disk.path_list import PART_OF_APP
+from ftweb.app.disk.path_list import PART_OF_APP, STAND_IN
 from ftweb.app.disk.schema import OUTLINE
 from ftweb.bridge.base.bundle import Bundle
-from ftweb.bridge.base.selection.content import Claim
 from ftweb.bridge.base.selection.pages import PAGES
-from ftweb.bridge.base.selection.rules import ALWAYS_UNLISTED, NOT_FOR_TABS
+from ftweb.bridge.base.selection.rules import NOT_FOR_TABS, is_project_file
 from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.bridge.replica.inventory import printable
 
@@ -24,14 +24,9 @@ _OUTLINED: Final = "a SQLite database; phones get only its empty tables"
 
 _REMEDY: Final = f" If the app needs it, list it in {PART_OF_APP}, by its whole name."
 
-_MAX_UNLISTED: Final = 8
+_UNLISTED: Final = f"not in {PART_OF_APP}"
 
-_REASONS: Final = {
-    Claim.NAME: ("{} names it", "named in {}"),
-    Claim.PATTERN: ("{} may read it", "may be read by {}"),
-    Claim.FOLDER: ("{} may read or serve its folder", "in a folder that {} may read or serve"),
-}
-"""Why a file is sent, for a note and for the list of files."""
+_MAX_UNLISTED: Final = 8
 
 
 class SentFile(TypedDict):
@@ -48,20 +43,11 @@ class StayingFile(TypedDict):
 
 
 def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list[str]:
-    """Return notes on the files that look like data, but none for the declared ``databases``.
+    """Return notes on the files that stay, but none for the declared ``databases``.
 
-    What is sent comes first, and is never cut short. Then come pages whose links may now fail.
+    Pages come first, since links to them fail. The last note offers the lines for the app's list.
     """
     selection = bundle.selection
-    sent = [
-        f"{one.name} is {one.description}, and phones get it, since {PART_OF_APP} lists its folder."
-        if one.source == PART_OF_APP
-        else f"{one.name} looks like {one.description}, but phones get it, since "
-        f"{_REASONS[one.claim][0].format(one.source)}. If the app needs it, list it in "
-        f"{PART_OF_APP}. If not, move it out of the folder."
-        for one in selection.admitted
-        if not one.is_expected
-    ]
     staying = []
     for one in sorted(
         selection.withheld, key=lambda one: (not one.name.startswith(PAGES), not one.may_be_listed)
@@ -73,20 +59,35 @@ def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list
     ]
     if (more := len(staying) - _MAX_NOTES) > 0:
         staying[_MAX_NOTES:] = [f"And {more} more that stay. See `ftweb check --files`."]
-    if unlisted := [name for name in selection.unlisted if name not in ALWAYS_UNLISTED]:
-        more = len(unlisted) - _MAX_UNLISTED
-        names = ", ".join(unlisted[:_MAX_UNLISTED]) + f" and {more} more" * (more > 0)
-        staying.append(f"Phones do not get what {PART_OF_APP} does not list: {names}.")
-    return [printable(note) for note in sent + staying]
+    if lines := _offer_lines(selection.unlisted):
+        more = len(lines) - _MAX_UNLISTED
+        names = ", ".join(lines[:_MAX_UNLISTED])
+        names += f" and {more} more, which `ftweb check --files` shows" * (more > 0)
+        staying.append(
+            f"These files stay on this laptop: {names}. Add each that the app needs to "
+            f"{PART_OF_APP}, on a line of its own."
+        )
+    return [printable(note) for note in staying]
+
+
+def _offer_lines(unlisted: Iterable[str]) -> list[str]:
+    """Return lines for the app's list that would send its unlisted files. None of them sends data.
+
+    Several files of one type in a folder share a pattern, such as ``quizzes/*.md``.
+    """
+    groups: defaultdict[str, list[str]] = defaultdict(list)
+    for path in map(PurePosixPath, unlisted):
+        if not is_project_file(str(path)):
+            has_pattern = path.suffix and len(path.parts) > 1
+            groups[f"{path.parent}/*{path.suffix}" if has_pattern else str(path)].append(str(path))
+    lines = (pattern if len(names) > 1 else names[0] for pattern, names in groups.items())
+    return sorted(lines, key=lambda line: (not line.startswith(PAGES), line))
 
 
 def list_sent_files(bundle: Bundle) -> list[SentFile]:
     """Return every file that a phone can get, with the bundle or as a page."""
-    remarks = {
-        one.name: f"looks like {one.description}; "
-        + _REASONS[Claim.NAME if one.source == PART_OF_APP else one.claim][1].format(one.source)
-        for one in bundle.selection.admitted
-    }
+    remarks = {name: f"{kind}; listed" for name, kind in bundle.selection.admitted.items()}
+    remarks |= {name + STAND_IN: "only its name" for name in bundle.selection.stand_ins}
     remarks |= {name + OUTLINE: "empty tables" for name in bundle.selection.outlined}
     with zipfile.ZipFile(io.BytesIO(bundle.tab_data)) as archive:
         sizes = {member.filename: member.file_size for member in archive.infolist()}
@@ -104,7 +105,7 @@ def list_staying_files(app_dir: Path, bundle: Bundle) -> list[StayingFile]:
     reasons = list_folder(app_dir).skipped | selection.kept_with_data
     reasons |= {one.name: one.description for one in selection.withheld}
     reasons |= dict.fromkeys(selection.outlined, _OUTLINED)
-    reasons |= dict.fromkeys(selection.unlisted, f"not in {PART_OF_APP}")
+    reasons |= dict.fromkeys(selection.unlisted, _UNLISTED)
     return [StayingFile(path=name, why=why) for name, why in sorted(reasons.items())]
 
 
@@ -112,7 +113,7 @@ def format_file_lists(sent: list[SentFile], staying: list[StayingFile]) -> Itera
     """Yield the lines of ``ftweb check --files``."""
     for title, is_page in (
         ("Pages, which anybody on the network can load:", True),
-        ("Further files, which phones that have joined can get:", False),
+        ("Further files, which devices that may host can get:", False),
     ):
         files = [one for one in sent if one["page"] == is_page]
         yield f"\n{title}" + ("" if files else " none")
@@ -122,3 +123,6 @@ def format_file_lists(sent: list[SentFile], staying: list[StayingFile]) -> Itera
     yield "\nStays on the laptop:" + ("" if staying else " nothing")
     for entry in staying:
         yield printable(f"  {entry['path']}  ({entry['why']})")
+    if offered := _offer_lines(one["path"] for one in staying if one["why"] == _UNLISTED):
+        yield f"\nLines for {PART_OF_APP}. Copy those that the app needs:"
+        yield from (printable(f"  {line}") for line in offered)

@@ -8,7 +8,7 @@ library. An import that works here but in no tab would leave the class without a
 - Any module of a package may be imported, if tabs have what that module imports in turn.
 - Pyodide itself has listed the modules at build time (``scripts/list_modules.py``).
 - A module that tabs lack is looked up in the app's packages and its directory before this
-  machine's own copy.
+  machine's own copy. The app's version of a package replaces the runtime's too, as in a tab.
 """
 
 from __future__ import annotations
@@ -18,17 +18,34 @@ import builtins
 import importlib
 import importlib.util
 import sys
+import typing
 from collections.abc import Callable, Mapping, Sequence
 from importlib.machinery import ModuleSpec, PathFinder
 from pathlib import Path
 from typing import Any, Final
 
-from ftweb.app.api.loader import is_own, use_packages
+from ftweb.app.api import threadless
+from ftweb.app.api.loader import explain_error, is_own, packages_of, use_packages
 from ftweb.app.disk.workspace import IMPORTING, locate
 from ftweb.app.web_app import read_web_app
+from ftweb.bridge.base.virtual_environment import VirtualEnvironment
+from ftweb.errors import AppLoadError
 
 RUNTIME_PACKAGES: Final = frozenset({"starlette"})
 """Packages of the runtime with modules that need a package of the app, such as Jinja2."""
+
+
+_REPLACEABLE: Final = frozenset({"anyio", "idna", "starlette", "typing_extensions"})
+"""Packages of the runtime that a tab loads only if the app does not bring them."""
+
+_REMOVED: Final = frozenset(
+    {
+        *("aifc", "asynchat", "asyncore", "audioop", "binhex", "cgi", "cgitb", "chunk", "crypt"),
+        *("distutils", "imghdr", "imp", "lib2to3", "mailcap", "msilib", "nis", "nntplib"),
+        *("ossaudiodev", "pipes", "smtpd", "sndhdr", "spwd", "sunau", "telnetlib", "uu", "xdrlib"),
+    }
+)
+"""Modules that have left the standard library since Python 3.11."""
 
 
 def guard(folder: Path, runtime: Path, faked: Sequence[str] = ()) -> None:
@@ -82,8 +99,30 @@ def guard(folder: Path, runtime: Path, faked: Sequence[str] = ()) -> None:
     _hide_modules_asked_by_name(tabs, folder, packages)
     sys.meta_path.insert(0, tabs)
     for name in list(sys.modules):
-        if tabs.find_spec(name.partition(".")[0]):
+        top = name.partition(".")[0]
+        if tabs.find_spec(top) or (top in _REPLACEABLE and _has_package(packages, top)):
             del sys.modules[name]  # drop this machine's copy, since the app brings its own
+    # Before 4.14, typing_extensions needs this name, which the tabs' Python still has. Only in a
+    # native host's environment does this machine run the app's version too, and must then fail.
+    if not VirtualEnvironment(Path(sys.prefix)).read_pins():
+        vars(typing).setdefault("no_type_check_decorator", lambda decorator: decorator)
+
+
+def import_as_at_boot(folder: Path) -> None:
+    """Import those of an app's packages that a tab imports unasked, before the app.
+
+    Raises:
+        AppLoadError: one cannot be imported, so no tab could start.
+    """
+    if _has_package(packages_of(folder), "anyio"):
+        try:
+            threadless.run_anyio_in_place()
+        except Exception as error:
+            raise AppLoadError(explain_error(error, folder, folder)) from error
+
+
+def _has_package(packages: Path | None, name: str) -> bool:
+    return packages is not None and PathFinder.find_spec(name, [str(packages)]) is not None
 
 
 def _hide_modules_asked_by_name(tabs: _TabModules, folder: Path, packages: Path | None) -> None:
@@ -180,7 +219,12 @@ def _make_import_error(
 ) -> ModuleNotFoundError:
     text = f"Tabs have no module {', '.join(map(repr, names))}"
     standard = names[0].partition(".")[0] in sys.stdlib_module_names
-    if by:
+    if by and names[0].partition(".")[0] in _REMOVED:
+        text += (
+            f", which {by} needs. Python itself no longer has it, so take a newer version of that "
+            "package"
+        )
+    elif by:
         text += f", which {by} needs" + (
             "" if standard else ". Name its package in requirements.txt"
         )

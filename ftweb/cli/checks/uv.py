@@ -15,6 +15,15 @@ from ftweb.errors import AppLoadError
 
 SHOWN_CHARS: Final = 500
 
+SHOWN_BUILD_LINES: Final = 4
+
+_BUILD_OUTPUT: Final = re.compile(r"^\s*\[std(?:out|err)\]$", re.MULTILINE)
+
+_ERROR_LINE: Final = re.compile(r"(?:error(?:\[\w+\]| C\d+)?|Exception):", re.IGNORECASE)
+"""As compilers and Python write it: ``greenlet.cpp:12:4: error: …``, ``ImportError: …``."""
+
+NO_NETWORK: Final = re.compile(r"Failed to fetch|error sending request|[Nn]etwork .*disabled")
+
 _NO_WHEEL: Final = re.compile(
     r"build `([\w.-]+==[^`]+)`"
     r"|([\w.-]+)(?:\[[^\]]*\])?(?:\{[^}]*\})?(==\S+|[<>!~]\S*)? ha(?:s|ve) no (?:usable )?wheels"
@@ -25,19 +34,39 @@ class UvError(Exception):
     """uv has failed.
 
     Attributes:
-        reason: its error message.
+        reason: its error message. Of a failed build's output it has the first errors and the last.
+        is_build_failure: a package's own build has run, and failed.
+        lacks_network: an index was not reached.
         conflict: its whole explanation, if no versions fit together; otherwise empty.
         package: the package that has no wheel and cannot be built, with its version if known.
     """
 
     def __init__(self, stderr: str) -> None:
-        last = stderr.strip().rpartition("\n")[2]  # pyodide-build prints a traceback
-        self.reason = (stderr.partition("error: ")[2] or last)[:SHOWN_CHARS]
+        head, *output = _BUILD_OUTPUT.split(_cut_to_error(stderr))
+        self.reason = head.strip()[:SHOWN_CHARS] + _summarise_build("".join(output))
+        self.is_build_failure = bool(output)
+        self.lacks_network = NO_NETWORK.search(head) is not None
         self.conflict = stderr.partition("No solution found")[2]
         self.package: str | None = None
         if found := _NO_WHEEL.search(" ".join(stderr.split())):
             pin = found[3] or ""
             self.package = found[1] or found[2] + (pin if pin.startswith("==") else "")
+
+
+def _cut_to_error(stderr: str) -> str:
+    """Return uv's error, or else the last exception of the traceback that pyodide-build prints."""
+    if found := re.search(r"\berror: ", stderr):  # not in socket.gaierror
+        return stderr[found.end() :]
+    exceptions = re.findall(r"(?m)^[\w.]+(?:Error|Exception): .*(?:\n.+)*", stderr)
+    return str(exceptions[-1]) if exceptions else stderr.strip().rpartition("\n")[2]
+
+
+def _summarise_build(output: str) -> str:
+    """Return the lines of a build's output that say why it has failed, each on a new line."""
+    lines = [line.strip() for line in output.partition("\nhint: ")[0].splitlines() if line.strip()]
+    errors = list(dict.fromkeys(filter(_ERROR_LINE.search, lines)))
+    shown = errors[: SHOWN_BUILD_LINES - 1] + errors[SHOWN_BUILD_LINES - 1 :][-1:]
+    return "".join(f"\n  {line[:SHOWN_CHARS]}" for line in shown or lines[-SHOWN_BUILD_LINES:])
 
 
 def run_uv(

@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import ast
-import os
 import re
 from collections.abc import Collection, Iterator
 from typing import Final
-
-from ftweb.bridge.base.environment import is_passed_on
 
 _RANDOM: Final = re.compile(r"\b(urandom|token_(hex|bytes|urlsafe)|uuid4|get_random_\w+)\(")
 
@@ -17,8 +14,9 @@ _RANDOM_KEY: Final = (
     "Use a fixed one."
 )
 
-_WITHOUT_ENV_OPTION: Final = (
-    "Tabs get no variables, and on this machine the app gets those whose names begin with FTWEB_."
+_DEBUG_ROUTES: Final = (
+    "These routes give 404, since ftweb runs Django with DEBUG off. If visitors need one, move it "
+    "out of the `if`."
 )
 
 
@@ -38,19 +36,10 @@ def find_secret_key_mistakes(tree: ast.AST, given: Collection[str]) -> Iterator[
                 yield node.lineno, _RANDOM_KEY
 
 
-def find_variable_mistakes(
-    tree: ast.AST, given: Collection[str], *, is_web_app: bool
-) -> Iterator[tuple[int, str]]:
-    """Yield each line that reads a variable which is set here, but not for the app."""
+def find_debug_routes(tree: ast.AST) -> Iterator[tuple[int, str]]:
+    """Yield each ``if settings.DEBUG`` that adds routes. ``static()`` has a note of its own."""
     for node in ast.walk(tree):
-        match node:
-            case ast.Call(func=reader, args=[ast.Constant(str(name)), *_]):
-                pass
-            case ast.Subscript(value=reader, slice=ast.Constant(str(name)), ctx=ast.Load()):
-                pass
-            case _:
-                continue
-        is_lacking = name in os.environ and name not in given and not is_passed_on(name)
-        if is_lacking and re.search(r"env|^config$", ast.unparse(reader), re.IGNORECASE):
-            advice = f"Add: --env {name}" if is_web_app else _WITHOUT_ENV_OPTION
-            yield node.lineno, f"{name} is set here, but the app does not get it. {advice}"
+        if isinstance(node, ast.If) and ast.unparse(node.test) == "settings.DEBUG":
+            body = "\n".join(map(ast.unparse, node.body))
+            if "urlpatterns" in body and re.search(r"\b(re_)?path\(", body):
+                yield node.lineno, _DEBUG_ROUTES

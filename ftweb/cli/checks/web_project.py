@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 import warnings
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
 from importlib import import_module
@@ -20,15 +20,18 @@ from ftweb.app.api import django_files, django_site
 from ftweb.app.api.folder import working_in
 from ftweb.app.api.loader import explain_error
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed
+from ftweb.app.disk.paths import find_database_file
 from ftweb.app.disk.workspace import IMPORTING, locate
 from ftweb.app.web_app import advise_declaring
 from ftweb.cli.checks.notes import collect_notes
 from ftweb.errors import AppLoadError
-from ftweb.flyweb.wsgi import kind_of
 
 _NEEDS_HTTPS = ("SECURE_SSL_REDIRECT", "SESSION_COOKIE_SECURE", "CSRF_COOKIE_SECURE")
 
 _SMTP = "smtp.EmailBackend"
+
+DJANGO_SAYS = "Django says: "
+"""Begins the note on an error of Django's system check."""
 
 
 class ImportRecord:
@@ -46,10 +49,8 @@ class ImportRecord:
     def _note(self, event: str, arguments: tuple[Any, ...]) -> None:
         if event == "exec" and (found := locate(getattr(arguments[0], "co_filename", None))):
             self.modules[found[1]] = None
-        elif event == "sqlite3.connect" and ":memory:" not in str(arguments[0]):
-            path = str(arguments[0]).removeprefix("file:").partition("?")[0]
-            if found := locate(path):
-                self._databases[found[1]] = None
+        elif event == "sqlite3.connect" and (found := locate(find_database_file(arguments[0]))):
+            self._databases[found[1]] = None
 
     def check_databases(self, server: Server) -> None:
         """Raise AppLoadError if the app has opened a database whose rows would be lost."""
@@ -60,8 +61,8 @@ class ImportRecord:
                 advice = advise_declaring("database", name, is_web_app=True)
                 raise AppLoadError(
                     f"The app opens the database {name}, which the next host would not have. Add "
-                    f"{advice} (or list it in {PART_OF_APP}, if the app only reads it: whoever has "
-                    "the join code can then read its rows)"
+                    f"{advice} (or list it in {PART_OF_APP}, if the app only reads it: every host "
+                    "then gets its rows)"
                 )
 
 
@@ -89,38 +90,48 @@ def import_django_views(server: Server, app_dir: Path) -> None:
         raise AppLoadError(text) from error
 
 
-def describe_settings(server: Server, *, is_web_app: bool) -> list[str]:
-    """Return notes on the settings of the application that a server has mounted."""
-    finders: list[Callable[[], Iterable[str]]] = [partial(_describe_debug_pages, server.web)]
-    if is_web_app and django_site.is_set_up():
-        finders += (_run_django_checks, _describe_https, _describe_mail, _describe_uploads)
+def describe_settings(server: Server, *, is_web_app: bool, needs_modules: bool) -> list[str]:
+    """Return notes on the settings of the application that a server has mounted.
+
+    Raises:
+        AppLoadError: with ``needs_modules``, if Django's system check has an error for want of a
+            module. Its cause is the failed import.
+    """
+    if not (is_web_app and django_site.is_set_up()):
+        return []
+    missed: list[tuple[Any, ModuleNotFoundError]] = []
+    checks = partial(_run_django_checks, missed)
+    finders = (checks, _describe_https, _describe_mail, _describe_uploads)
     with working_in(server.directory), warnings.catch_warnings(action="ignore"):
-        return [note for find in finders for note in collect_notes(find)]
+        notes = [note for find in finders for note in collect_notes(find)]
+    if missed and needs_modules:
+        error, cause = missed[0]
+        raise AppLoadError(
+            f"{error.obj or 'The project'}: {error.msg} ({error.id}). {cause}."
+        ) from cause
+    return notes
 
 
 def _get_django_settings() -> Any:
     return import_module("django.conf").settings
 
 
-def _describe_debug_pages(app: Any) -> Iterator[str]:
-    if django_site.is_set_up() and _get_django_settings().DEBUG:
-        yield (
-            "Django's DEBUG is on, so any visitor who causes an error sees your source, your "
-            "settings and the values of --env and --env-file. Set DEBUG = False before others "
-            "can reach the site."
-        )
-    # Flask shows no such page without its own development server.
-    elif getattr(app, "debug", None) is True and kind_of(app) != "wsgi":
-        yield (
-            "The app has debug=True, so any visitor who causes an error sees its source. Switch "
-            "that off before others can reach the site."
-        )
+def _run_django_checks(missed: list[tuple[Any, ModuleNotFoundError]]) -> Iterator[str]:
+    """Yield the errors. Add to ``missed`` each that a check made because an import had failed."""
+    checks: Any = import_module("django.core.checks")
+    initialise, causes = checks.CheckMessage.__init__, {}
 
+    def note_cause(message: Any, *arguments: Any, **options: Any) -> None:
+        initialise(message, *arguments, **options)
+        causes[id(message)] = sys.exception()
 
-def _run_django_checks() -> Iterator[str]:
+    checks.CheckMessage.__init__ = note_cause
     with suppress(import_module("django.db").Error):  # only the host has the tables
-        found = import_module("django.core.checks").run_checks()
-        yield from dict.fromkeys(f"Django says: {one.msg}" for one in found if one.is_serious())
+        errors = [one for one in checks.run_checks() if one.is_serious() and not one.is_silenced()]
+        for error in errors:
+            if isinstance(cause := causes.get(id(error)), ModuleNotFoundError):
+                missed.append((error, cause))
+        yield from dict.fromkeys(f"{DJANGO_SAYS}{one.msg}" for one in errors)
 
 
 def _describe_https() -> Iterator[str]:
@@ -135,15 +146,11 @@ def _describe_uploads() -> Iterator[str]:
     folder = _get_django_settings().MEDIA_ROOT
     if folder and not Path(folder).resolve().is_relative_to(Path.cwd().resolve()):
         yield (
-            "MEDIA_ROOT is outside the project, so uploads are not kept: the next host and a "
-            "backup will lack them. Set it to a folder inside the project."
+            "MEDIA_ROOT is outside the project, so every upload will fail: the next host and a "
+            'backup would lack it. Set it to a folder inside, such as BASE_DIR / "media".'
         )
-    if address := django_files.find_public_uploads():
-        yield (
-            f"Anybody can fetch the uploads at {address}, unless the project guards that very "
-            "address. A view elsewhere, such as at download/<id>, does not protect them. To serve "
-            'none, set MEDIA_URL = "" and keep MEDIA_ROOT out of static folders.'
-        )
+    if note := django_files.describe_unserved_uploads():
+        yield note
 
 
 def _describe_mail() -> Iterator[str]:

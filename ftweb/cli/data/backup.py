@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 import click
+import msgspec
 
 from ftweb.app.web_app import read_web_app
 from ftweb.bridge.backups.backup import open_backup, write_backup
@@ -39,9 +39,9 @@ from ftweb.cli.data.dropping import describe_dropped_work
 from ftweb.cli.data.own_app import find_own_app
 from ftweb.cli.data.second_laptop import find_joined_data
 from ftweb.cli.datadir import label_of, user_data_dir
+from ftweb.cli.terminal import confirm
 from ftweb.cli.web_app import format_arguments
 from ftweb.errors import FtwebError, StorageError
-from ftweb.rejoin.genesis import is_site
 
 LOG_IN_AGAIN = (
     "have to log in again: the app no longer gets their cookies and tokens. API keys that are in "
@@ -73,6 +73,7 @@ class DataOptions:
     data: Path | None
     app: Path | None
     name: str | None
+    start_empty: bool = False
 
     def directory(self) -> Path | None:
         """The one that ``ftweb run`` would use with these options; None if they do not say."""
@@ -84,16 +85,18 @@ class DataOptions:
             return None
         app_dir = find_app(self.app).absolute()
         facts = check_app(app_dir)
-        return find_data_dir(app_dir, self.name or facts.name, facts.state)
+        name, is_named = self.name or facts.name, self.name is not None
+        return find_data_dir(app_dir, name, facts.state, is_named=is_named)
 
 
-def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
+def back_up(file: Path, options: DataOptions, *, force: bool, allow_stale: bool = False) -> None:
     """Run ``ftweb backup``.
 
     Raises:
         StorageError: there is no data, it is damaged, or the file cannot be written.
     """
     data_dir = options.directory() or only_data_dir(options.name)
+    check_current(data_dir, allow_stale=allow_stale)
     check_replaceable(file, force=force)
     with read_checked_database(data_dir) as (database, ledger):
         if database.loss:
@@ -115,6 +118,7 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
                 saves=database.saves,
                 shared=True,
                 ledger=ledger,
+                app_dir=find_app(options.app) if options.app else find_own_app(data_dir),
             )
         except OSError as error:
             raise StorageError(f"{file} cannot be written: {error.strerror or error}.") from error
@@ -124,7 +128,6 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
         )
     if earlier := describe_earlier_data(data_dir):
         click.echo(earlier)
-    warn_of_stopped_site(data_dir, database)
     private = "Keep the file private: it holds the presenter's keys."
     if written.lost:
         stays = "" if written.path == file else f" {file} was not replaced."
@@ -143,19 +146,18 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
         )
 
 
-def warn_of_stopped_site(data_dir: Path, database: Database) -> None:
-    """Say so if what was just read may lack rows that a site's other machines have."""
-    if database.saved is not None and is_site(database.saved) and not is_in_use(data_dir):
-        click.echo(
-            "Note: This machine is stopped, so it lacks whatever the site's other machines have "
-            "confirmed since. For current data, use one that is running.",
-            err=True,
-        )
+def check_current(data_dir: Path, *, allow_stale: bool) -> None:
+    """Raise StorageError if a site's other machines may have later rows, unless the user agrees."""
+    if allow_stale or is_in_use(data_dir) or not (own_nodes(data_dir) and read_site(data_dir)):
+        return
+    doubt = "This machine is stopped, so it lacks whatever the site's others have confirmed since."
+    if not confirm(f"{doubt} Save what it has?"):
+        raise StorageError(f"{doubt} Use one that is running, or add --allow-stale.")
 
 
 def check_replaceable(file: Path, *, force: bool) -> None:
     """Raises StorageError if the file exists, and may not be replaced."""
-    if file.exists() and not force and not _confirm(f"{file} exists. Replace it?"):
+    if file.exists() and not force and not confirm(f"{file} exists. Replace it?"):
         raise StorageError(f"{file} exists. Choose another name, or replace it with --force.")
 
 
@@ -199,7 +201,9 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     label = about.label
     if label is not None and options.data is None:
         app_dir, name = app_here(label, options.app), options.name or label.name
-        label = label_of(app_dir, name, native=label.native)
+        label = msgspec.structs.replace(
+            label_of(app_dir, name), native=label.native, options=label.options
+        )
         options = DataOptions(data=None, app=app_dir, name=name)
     data_dir = options.directory()
     if data_dir is None:
@@ -211,7 +215,7 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
         if read_started_site(data_dir):
             click.echo(_OTHERS_FOLLOW, err=True)
     question = f"{data_dir} has data. Set it aside, and restore the backup?"
-    if has_data(data_dir) and not force and not _confirm(question):
+    if has_data(data_dir) and not force and not confirm(question):
         raise StorageError(
             f"{data_dir} has data, so nothing was restored. Give an empty directory with --data, "
             "or add --force, which sets that data aside."
@@ -277,7 +281,7 @@ def offering_copy(run: Callable[[], None]) -> None:
     try:
         run()
     except DataLostError as error:
-        if error.copy is None or not _confirm(f"{error.found}\nGo on from that copy?"):
+        if error.copy is None or not confirm(f"{error.found}\nGo on from that copy?"):
             raise
         aside = restore(error.copy, error.data_dir)
         click.echo(f"The damaged files are kept in {aside}.", err=True)
@@ -290,8 +294,3 @@ def _tell_of_ended_logins(data_dir: Path) -> None:
     with read_database(data_dir) as restored:
         if restored.machine is not None and restored.machine.disk.files:
             click.echo(f"Visitors who have logged in since then {LOG_IN_AGAIN}", err=True)
-
-
-def _confirm(question: str) -> bool:
-    """False if there is nobody to ask."""
-    return sys.stdin is not None and sys.stdin.isatty() and click.confirm(question, err=True)

@@ -11,6 +11,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 import click
+from msgspec.structs import replace
 
 from ftweb.app.api.loader import packages_of
 from ftweb.app.disk import schema, setup
@@ -32,17 +33,22 @@ from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.site_edit import edit_site
 from ftweb.cli.builtin import find_app
 from ftweb.cli.checks.check import check_app
+from ftweb.cli.checks.full_paths import refuse_full_paths, refuse_full_paths_in_settings
 from ftweb.cli.data.backup import (
     LOG_IN_AGAIN,
     DataOptions,
     app_here,
+    check_current,
     check_replaceable,
     only_data_dir,
-    warn_of_stopped_site,
 )
 from ftweb.cli.data.directory_migration import find_data_dir
 from ftweb.cli.data.migration_records import is_migrated_again, read_records
+from ftweb.cli.data.replaced_rows import count_replaced_rows
 from ftweb.cli.datadir import label_of
+from ftweb.cli.sites import check_data_is_here, read_sites, record_site
+from ftweb.cli.terminal import confirm
+from ftweb.cli.web_app import save_web_app
 from ftweb.errors import AppLoadError, StorageError
 
 _FOR_COMMANDS = ("DJANGO_SUPERUSER_", "FLASK_APP")
@@ -63,13 +69,16 @@ _CANNOT_UNDO = (
 _MIGRATED = "The app has run the migrations that the file lacked, as it does at each start."
 
 
-def export_database(file: Path, options: DataOptions, *, of: str | None, force: bool) -> None:
+def export_database(
+    file: Path, options: DataOptions, *, of: str | None, force: bool, allow_stale: bool = False
+) -> None:
     """Run ``ftweb database export``.
 
     Raises:
         StorageError: there is no data, it is damaged, or the file cannot be written.
     """
     data_dir = options.data or options.directory() or only_data_dir(options.name)
+    check_current(data_dir, allow_stale=allow_stale)
     with read_database(data_dir) as saved:
         if saved.loss:
             raise make_data_lost_error(data_dir, saved)
@@ -90,14 +99,16 @@ def export_database(file: Path, options: DataOptions, *, of: str | None, force: 
         raise StorageError(f"{file} cannot be written: {error.strerror or error}.") from error
     how = " as a zip archive" if name.endswith("/") else ""
     click.echo(f"Saved {printable(name)} to {file}{how}, from {data_dir}.")
-    warn_of_stopped_site(data_dir, saved)
 
 
-def import_database(file: Path, options: DataOptions, *, of: str | None) -> None:
+def import_database(
+    file: Path, options: DataOptions, *, of: str | None, force: bool = False
+) -> None:
     """Run ``ftweb database import``.
 
     Raises:
-        FtwebError: the file is no database that the app starts on, or the app is running.
+        FtwebError: the file is no database that the app starts on, it would replace rows without
+            the user's consent, or the app is running.
     """
     data = schema.read_database(file)
     if not file.stat().st_size:  # SQLite takes that for a database
@@ -106,17 +117,30 @@ def import_database(file: Path, options: DataOptions, *, of: str | None) -> None
     name = _choose_database(of, app.facts.databases, ())
     is_migrated = False
 
-    def replace(disk: DiskImage) -> DiskImage:
+    def put_database(disk: DiskImage) -> DiskImage:
         nonlocal is_migrated
+        if not force:
+            _ask_to_replace(count_replaced_rows(disk.read(name), data), file)
         before = read_records(disk)
         disk.put(name, data)
         # No reason to refuse: that is how an export from before a migration comes back.
         is_migrated = is_migrated_again(app.folder, before, disk)
         return disk
 
-    app.edit(replace, ends_logins=True)
+    app.edit(put_database, ends_logins=True)
     if is_migrated:
         click.echo(_MIGRATED, err=True)
+
+
+def _ask_to_replace(counts: dict[str, int], file: Path) -> None:
+    """Raise StorageError if rows would be replaced, unless the user agrees."""
+    tables = ", ".join(f"{count:,} in {printable(table)}" for table, count in counts.items())
+    found = f"The live database has rows that {file} lacks, or has with other values: {tables}."
+    if counts and not confirm(f"{found} Replace them?"):
+        raise StorageError(
+            f"{found} Nothing was changed. To replace them, add --force. To keep what visitors "
+            "have written since an export, make your change with `ftweb database run`."
+        )
 
 
 def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
@@ -129,6 +153,8 @@ def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
         raise click.UsageError("The standalone file runs no programs. Install ftweb with Python.")
     app = _StoppedApp(options)
     databases, folders = app.facts.databases, app.facts.folders
+    refuse_full_paths(app.folder, databases + folders, arguments, what="An argument")
+    refuse_full_paths_in_settings(app.folder, databases + folders)
 
     def run(disk: DiskImage) -> DiskImage:
         if not disk.files.keys() >= {*databases, *folders}:
@@ -188,8 +214,13 @@ class _StoppedApp:
 
     def __init__(self, options: DataOptions) -> None:
         data_dir = options.data or (None if options.app else only_data_dir(options.name))
-        if label := read_label(data_dir) if data_dir else None:
+        label = read_label(data_dir) if data_dir else None
+        if data_dir and label:
             self.folder = app_here(label, options.app).absolute()
+            # `ftweb dev` or another site may have described the project since.
+            last = read_sites(self.folder).get(data_dir.resolve())
+            if options.app is None and last is not None:
+                save_web_app(self.folder, last)
         elif options.app is not None:
             self.folder = find_app(options.app).absolute()
         else:
@@ -200,14 +231,22 @@ class _StoppedApp:
                 raise AppLoadError("The app keeps no database. Name one with --database.")
             raise AppLoadError(f"{self.folder / 'app.py'} does not call server.database().")
         self._name = options.name or (label.name if label else facts.name)
-        self._data = (data_dir or find_data_dir(self.folder, self._name, facts.state)).absolute()
+        self._data = (
+            data_dir
+            or find_data_dir(self.folder, self._name, facts.state, is_named=bool(options.name))
+        ).absolute()
         if is_in_use(self._data):
             raise StorageError(f"The app is running on {self._data}. Stop it first, with Ctrl-C.")
+        if not options.start_empty:
+            check_data_is_here(self.folder, self._data, is_chosen=bool(data_dir or options.name))
 
     def edit(self, change: Callable[[DiskImage], DiskImage], *, ends_logins: bool = False) -> None:
         load_keys(self._data)
-        was_native = (before := read_label(self._data)) is not None and before.native
-        save_label(self._data, label_of(self.folder, self._name, native=was_native))
+        label = label_of(self.folder, self._name)
+        if (before := read_label(self._data)) is None:
+            record_site(self.folder, self._data, label)
+        else:  # what this command was given does not count for the next start
+            save_label(self._data, replace(label, native=before.native, options=before.options))
         config = BridgeConfig.create(
             name=self._name,
             app_dir=self.folder,
@@ -228,7 +267,6 @@ class _StoppedApp:
         # Not on stdout, which belongs to the program.
         click.echo(f"Saved in {self._data}." if changed else "The data is unchanged.", err=True)
         if copy is not None and ends_logins:
-            click.echo("Rows that the file lacks are gone, however new they were.", err=True)
             click.echo(f"All visitors {LOG_IN_AGAIN}", err=True)
         if copy is not None:
             click.echo(f"For {COPY_EXPIRY_DAYS} days the old data is kept in {copy}.", err=True)

@@ -21,20 +21,27 @@ from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.label import read_label
 from ftweb.bridge.replica.sqlite import make_in_use_error
 from ftweb.cli.datadir import data_dir_by_path, data_dir_of, label_of
+from ftweb.cli.sites import find_site
 from ftweb.errors import StorageError
 
 
-def find_data_dir(app_dir: Path, name: str, initial_state: Any) -> Path:
+def find_data_dir(app_dir: Path, name: str, initial_state: Any, *, is_named: bool = True) -> Path:
     """The default data directory. A built-in app's gets the earlier data first, once.
+
+    Args:
+        is_named: the name is not merely the app's own (:func:`ftweb.cli.sites.find_site`).
 
     Raises:
         StorageError: that data is in use, or cannot be copied.
+        UnclearDataError: the app has other data, which may be meant.
     """
     label = label_of(app_dir, name)
+    if not label.built_in:
+        return find_site(app_dir, name, is_named=is_named)
     data_dir = data_dir_of(label)
     # Beside the directory, so that deleting that still gives a fresh start.
     note = data_dir.with_name(f"{data_dir.name}.adopted")
-    if not label.built_in or data_dir.exists() or note.exists():
+    if data_dir.exists() or note.exists():
         return data_dir
     earlier = _earlier(data_dir_by_path(app_dir, name), initial_state)
     if not earlier:

@@ -37,6 +37,7 @@ from ftweb.cli.checks.native_packages import install_for_host
 from ftweb.cli.data.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, list_joined_data_dirs
 from ftweb.cli.network import NetworkOptions, check_nats
+from ftweb.cli.remembered_network import recall_network, remember_network
 from ftweb.cli.serve.installer import install_in_child
 from ftweb.cli.serve.run import serve_and_print
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
@@ -67,7 +68,7 @@ def run_bridge(options: BridgeOptions) -> None:
 
 
 async def _run(options: BridgeOptions) -> None:
-    network = options.network.to_config_fields()
+    options.network.check_values()  # the address to listen on may be a remembered one
     data_dir, presenter = await _choose_server(options)
     if presenter is not None:
         data_dir = await _join(dataclasses.replace(presenter, nats=options.network.nats), data_dir)
@@ -75,6 +76,10 @@ async def _run(options: BridgeOptions) -> None:
     kept = load_joined(data_dir)
     assert kept is not None
     joined, bundle = kept
+    given = recall_network(data_dir, options.network) if joined.serves_http else options.network
+    network = given.to_config_fields()
+    if joined.serves_http and not is_in_use(data_dir):
+        remember_network(data_dir, given)
     for one in bundle.selection.withheld:
         click.echo(
             f"Note: The app came with {printable(one.name)}, which is {one.description}. Phones "

@@ -33,16 +33,19 @@ class _Facts:
     native: bool
     is_here: bool
     is_catching_up: bool
+    machines: int
 
 
 class Narrator:
     """Turns successive health reports into lines. Times are seconds of a monotonic clock.
 
-    ``continue_command`` is given if the bridge runs a native host.
+    Args:
+        continue_command: shown when a bridge that has a native host, or is a site's, has to wait.
+        is_native: the bridge runs a native host.
     """
 
-    def __init__(self, *, now: float, continue_command: str = "") -> None:
-        self._continue_command = continue_command
+    def __init__(self, *, now: float, continue_command: str = "", is_native: bool = False) -> None:
+        self._continue_command, self._is_native = continue_command, is_native
         self._waits_since: float | None = None
         """Since when the quorum has been lost; infinite once the command has been shown."""
         self._last: _Facts | None = None
@@ -64,6 +67,7 @@ class Narrator:
             native=bool(report.get("native")),
             is_here=bool(report.get("hosts_here")),
             is_catching_up=bool(report.get("catching_up")),
+            machines=int(report.get("machines", 0)),
         )
         last, self._last = self._last, facts
         lines = []
@@ -77,6 +81,11 @@ class Narrator:
                 if facts.quorum
                 else "Too few replicas are here: nothing is acknowledged until some come back."
             )
+        if facts.machines == 2 and (last is None or last.machines != 2):
+            lines.append(
+                "The site has two machines. Each write is saved on both, so it stops while either "
+                "is off. With a third, any one may be off."
+            )
         lines += self._host_line(last, facts)
         lines += self._hostless_line(facts, now)
         lines += self._waiting_line(facts, now)
@@ -87,7 +96,7 @@ class Narrator:
         return lines
 
     def _hostless_line(self, facts: _Facts, now: float) -> list[str]:
-        if facts.host is not None or not facts.clients or self._continue_command:
+        if facts.host is not None or not facts.clients or self._is_native:
             self._hostless_since = None
             return []
         if self._hostless_since is None:
@@ -102,7 +111,7 @@ class Narrator:
 
     def _waiting_line(self, facts: _Facts, now: float) -> list[str]:
         is_stuck = not (facts.quorum or facts.is_catching_up) and facts.storage == "ok"
-        if not (is_stuck and self._continue_command):
+        if not (is_stuck and (self._is_native or facts.machines)):
             self._waits_since = None
             return []
         self._waits_since = now if self._waits_since is None else self._waits_since
@@ -110,9 +119,15 @@ class Narrator:
             return []
         self._waits_since = math.inf
         # Nothing tells this machine of a new token, and going on would revive the old one.
+        condition = "and the presenter token has not been replaced"
+        if facts.machines == 2:
+            return [
+                "The site's other machine does not answer, so visitors get 503. Start it. If it is "
+                f"gone for good, {condition}, go on without it: {self._continue_command}"
+            ]
         return [
-            "If the other machines are off, and the presenter token has not been replaced, go on "
-            f"without them: {self._continue_command}"
+            f"If the other machines are off, {condition}, go on without them: "
+            f"{self._continue_command}"
         ]
 
     def _host_line(self, last: _Facts | None, facts: _Facts) -> list[str]:
@@ -121,7 +136,7 @@ class Narrator:
         if last is not None and last.host == facts.host:
             return []
         if facts.host is None:
-            if self._continue_command:
+            if self._is_native:
                 return ["The host is gone."]
             if not facts.clients:
                 return [
@@ -130,7 +145,7 @@ class Narrator:
             return ["The host is gone; another tab takes over."]
         where = f"(tab {facts.host[:8]}, term {facts.term})"
         before, self._last_host = self._last_host, facts.host
-        if facts.native or (self._continue_command and not facts.is_here):
+        if facts.native or (self._is_native and not facts.is_here):
             machine = "This machine" if facts.is_here else "Another machine"
             return [f"{machine} runs the app now (node {facts.host[:8]}, term {facts.term})."]
         if before is None:

@@ -114,6 +114,7 @@ def _configure(folder: Path, name: str, app: Path | None) -> tuple[BridgeConfig,
             config,
             version=facts.version,
             serves_http=facts.serves_http,
+            helpers=() if facts.options["hosting"] == "trusted" else None,
             checks=app_to_check(app_dir, facts),
         )
         return config, presenter_page(app_dir)

@@ -1,7 +1,7 @@
 """``ftweb run``: check everything, start the bridge, print its address and report what happens.
 
-Problems are reported before anything starts, in this order: the app, the name, the port, the data
-directory.
+Problems are reported before anything starts, in this order: the app, the name, which data is meant,
+the port, the data directory.
 """
 
 from __future__ import annotations
@@ -25,9 +25,10 @@ from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.backups.site_restore import read_site
 from ftweb.bridge.base.app_in_bridge import import_app_here
 from ftweb.bridge.base.bundle import Bundle, make_bundle
+from ftweb.bridge.base.config import IDENTITY_FILE
 from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.data.hosting import load_order, restrict_hosting
-from ftweb.bridge.data.label import save_label
+from ftweb.bridge.data.label import Label
 from ftweb.bridge.group.updater import Installer
 from ftweb.bridge.maintenance.check import load_keys
 from ftweb.bridge.maintenance.presenter_token import replace_presenter_token
@@ -45,11 +46,13 @@ from ftweb.cli.data.directory_migration import find_data_dir
 from ftweb.cli.data.second_laptop import describe_joined_data
 from ftweb.cli.datadir import label_of
 from ftweb.cli.network import NetworkOptions
+from ftweb.cli.remembered_network import recall_network, remember_network
 from ftweb.cli.serve import banner
 from ftweb.cli.serve.empty_disk import refuse_second_history
 from ftweb.cli.serve.watcher import Watcher
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
-from ftweb.cli.terminal import logs_in_background, quote_path
+from ftweb.cli.sites import check_data_is_here, describe_other_data, record_site, was_native
+from ftweb.cli.terminal import logs_in_background, prints_to_journal, quote_path
 from ftweb.errors import FtwebError
 
 _LOG = logging.getLogger("ftweb.cli")
@@ -66,8 +69,10 @@ class RunOptions:
     audit: bool
     new_join_code: bool = False
     new_presenter_token: bool = False
-    native: bool = False
+    native: bool | None = False
+    """None means as at the last start."""
     hosting: str | None = None
+    start_empty: bool = False
 
 
 def run_app(options: RunOptions) -> None:
@@ -84,11 +89,10 @@ def run_app(options: RunOptions) -> None:
 
 def _run(options: RunOptions) -> None:
     app_dir = options.app_dir.absolute()
-    facts = check_app_thoroughly(app_dir, native=options.native)
-    try:
-        name = check_name(options.name if options.name is not None else facts.name)
-    except ValueError as error:
-        raise click.UsageError(f"--name: {error}", click.get_current_context(silent=True)) from None
+    facts, name, data_dir, native = _choose_site(app_dir, options)
+    if facts.serves_http:
+        recalled = recall_network(data_dir, options.network, project=app_dir)
+        options = dataclasses.replace(options, network=recalled)
     network = options.network.to_config_fields(name=name)
     if options.network.nats and facts.options["replication"] == "active":
         raise FtwebError(
@@ -100,21 +104,16 @@ def _run(options: RunOptions) -> None:
             "--hosting anyone: this app lets only trusted devices host, and no flag undoes that.",
             click.get_current_context(silent=True),
         )
-    label = label_of(app_dir, name, native=options.native)
-    data_dir = (options.data or find_data_dir(app_dir, name, facts.state)).absolute()
-    if is_in_use(data_dir):
-        raise make_in_use_error(data_dir)
-    if options.native and not label.built_in:  # every teacher's voting app has the same name
-        refuse_second_history(data_dir, name, options.network, is_default=options.data is None)
-    if options.data is None:
-        for note in collect_notes(describe_joined_data, data_dir, facts.state):
-            click.echo(f"Note: {note}", err=True)
+    label = label_of(app_dir, name, native=native)
+    _check_data(options, facts, label, data_dir)
     load_keys(data_dir, new_join_code=options.new_join_code)
-    save_label(data_dir, label)
+    record_site(app_dir, data_dir, label)
+    if facts.serves_http:
+        remember_network(data_dir, options.network, project=app_dir)
     _choose_hosting(data_dir, options.hosting)
     bundle = make_bundle(app_dir)  # only now, so that a new data directory in it is recognised
-    if options.native:
-        install_for_host(data_dir, bundle)
+    if native:
+        install_for_host(data_dir, bundle, app_dir=app_dir)
     config = BridgeConfig.create(
         name=name,
         app_dir=app_dir,
@@ -126,7 +125,7 @@ def _run(options: RunOptions) -> None:
         sealed=facts.sealed,
         ack=facts.options["ack"],
         on_quorum_loss=facts.options["on_quorum_loss"],
-        native=options.native,
+        native=native,
         audit=options.audit,
         audits=facts.audits,
         checks=app_to_check(app_dir, facts),
@@ -142,7 +141,7 @@ def _run(options: RunOptions) -> None:
         note_app(data_dir, app_dir)
         command = f"ftweb audit {quote_path(data_dir)}"
         click.echo(f"Note: Every request is kept. To check the results: {command}", err=True)
-    _print_notes(app_dir, facts, bundle, is_built_in=label.built_in, native=options.native)
+    _print_notes(app_dir, facts, bundle, is_built_in=label.built_in, native=native)
     asyncio.run(
         serve_and_print(
             config,
@@ -152,6 +151,42 @@ def _run(options: RunOptions) -> None:
             open_browser=options.open_browser and not config.is_native_site,
         )
     )
+
+
+def _choose_site(app_dir: Path, options: RunOptions) -> tuple[AppFacts, str, Path, bool]:
+    """Check the app. Return its facts, name and data directory, and whether it runs natively."""
+    native = options.native
+    if native is None:
+        native = was_native(app_dir, name=options.name, data=options.data)
+    facts = check_app_thoroughly(app_dir, native=native)
+    try:
+        name = check_name(options.name if options.name is not None else facts.name)
+    except ValueError as error:
+        raise click.UsageError(f"--name: {error}", click.get_current_context(silent=True)) from None
+    is_named = options.name is not None
+    data_dir = options.data or find_data_dir(app_dir, name, facts.state, is_named=is_named)
+    if options.native is None and was_native(app_dir, name=name, data=data_dir) != native:
+        native = not native
+        facts = check_app_thoroughly(app_dir, native=native)
+    if options.native is None and native:
+        click.echo("As last time: --native", err=True)
+    return facts, name, data_dir.absolute(), native
+
+
+def _check_data(options: RunOptions, facts: AppFacts, label: Label, data_dir: Path) -> None:
+    """Refuse a data directory that is in use or may not be meant, and name the project's others."""
+    app_dir, is_default = options.app_dir.absolute(), options.data is None
+    if is_in_use(data_dir):
+        raise make_in_use_error(data_dir)
+    if label.native and not label.built_in:  # every teacher's voting app has the same name
+        refuse_second_history(data_dir, label.name, options.network, is_default=is_default)
+    if (facts.databases or facts.folders) and not options.start_empty:
+        check_data_is_here(app_dir, data_dir, is_chosen=not is_default or bool(options.name))
+    found = [] if label.built_in else describe_other_data(app_dir, data_dir)
+    if is_default:
+        found += collect_notes(describe_joined_data, data_dir, facts.state)
+    for note in found:
+        click.echo(f"Note: {note}", err=True)
 
 
 def _choose_hosting(data_dir: Path, hosting: str | None) -> None:
@@ -229,6 +264,7 @@ async def serve_and_print(
         )
 
     def on_moved(started: Started) -> None:
+        started = _hide_token_from_journal(started)
         before, watcher.started = watcher.started, started
         if as_json:
             return
@@ -240,7 +276,10 @@ async def serve_and_print(
         loop.run_in_executor(None, click.echo, text)  # the terminal may block
 
     def ready(started: Started) -> None:
-        started = with_page(started)
+        page = with_page(started).presenter_url
+        started = _hide_token_from_journal(with_page(started))
+        if prints_to_journal():
+            click.echo(f"TOKEN is presenter_token in {config.data_dir / IDENTITY_FILE}.", err=True)
         if as_json:
             click.echo(
                 banner.as_json(
@@ -250,7 +289,7 @@ async def serve_and_print(
         else:
             click.echo(for_people(started))
         if open_browser and os.environ.get("BROWSER", "").lower() != "none":
-            open_page(started.presenter_url)
+            open_page(page)
         watcher.start(started)
 
     try:
@@ -259,6 +298,14 @@ async def serve_and_print(
         await asyncio.to_thread(watcher.stop)
     if not as_json:
         click.echo("Stopped. What was acknowledged is saved; the same command resumes from there.")
+
+
+def _hide_token_from_journal(started: Started) -> Started:
+    """Return what may be printed. The presenter token opens all data, and a journal is shared."""
+    if not prints_to_journal():
+        return started
+    url = started.presenter_url.replace(started.presenter_token, "TOKEN")
+    return dataclasses.replace(started, presenter_token="TOKEN", presenter_url=url)
 
 
 def presenter_page(app_dir: Path) -> str:

@@ -51,8 +51,8 @@ class Watcher:
 
     def _run(self) -> None:
         address = f"{self.started.local_url}#presenter={self.started.presenter_token}"
-        command = f"ftweb continue '{address}'" * self._config.native
-        narrator = Narrator(now=time.monotonic(), continue_command=command)
+        command, is_native = f"ftweb continue '{address}'", self._config.native
+        narrator = Narrator(now=time.monotonic(), continue_command=command, is_native=is_native)
         host = urlsplit(self.started.local_url).hostname or "localhost"
         # Windows would try ::1 first, and take two seconds to give up.
         host = "127.0.0.1" if host == "localhost" else host

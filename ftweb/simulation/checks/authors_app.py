@@ -40,6 +40,7 @@ from typing import Any, Final
 from ftweb.app import Server
 from ftweb.app.api.loader import load_app
 from ftweb.app.disk.image import DiskImage
+from ftweb.app.disk.late_clean_up import protect_working_directory
 from ftweb.bridge.base.absent import load_app_as_in_tab
 from ftweb.errors import AppLoadError
 from ftweb.flyweb.prepare import prepare_disk
@@ -101,6 +102,7 @@ class AuthorsApp:
     """
 
     def __init__(self, directory: Path) -> None:
+        protect_working_directory()
         self._directory = directory
         server = load_app(directory)
         self.name = server.name

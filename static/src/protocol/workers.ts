@@ -178,8 +178,8 @@ export type NetToNode =
       readonly runtime: string;
       readonly bundleUrl: string;
       readonly bundle: string;
-      /** What a presenter shows for the bundle. Everybody else has the welcome's ticket. */
-      readonly bundleProof?: string;
+      /** Shown with the welcome's ticket, since only a device that may host gets the bundle. */
+      readonly bundleProof: string;
       /** It gives a presenter's node the app's private data. */
       readonly presenterToken?: string;
       readonly visible: boolean;

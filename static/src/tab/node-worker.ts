@@ -59,7 +59,7 @@ async function loadKeys(runtime: string, token: string): Promise<PresenterKeys> 
 
 async function boot({ presenterToken, ...options }: Start): Promise<Receive | undefined> {
   performance.mark("ftweb:start");
-  const download = prefetch(options.bundleUrl, options.bundleProof ?? options.welcome.ticket);
+  const download = prefetch(options.bundleUrl, `${options.bundleProof} ${options.welcome.ticket}`);
   let python: PyodideAPI;
   let keys: PresenterKeys | undefined;
   try {

@@ -426,7 +426,7 @@ export class NodeSupervisor {
       runtime,
       bundleUrl: new URL(`/ftweb/bundle/${welcome.bundle}.zip`, origin).href,
       bundle: welcome.bundle,
-      ...(welcome.presenter ? { bundleProof: this.access(origin, BUNDLE_NONCE).proof } : {}),
+      bundleProof: this.access(origin, BUNDLE_NONCE).proof,
       ...(this.presenterToken ? { presenterToken: this.presenterToken } : {}),
       visible: this.visible,
       welcome,

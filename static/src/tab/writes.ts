@@ -1,5 +1,5 @@
 /**
- * Tells Python what has changed in the app's directory, whichever library has changed it.
+ * Tells Python which files have changed, whichever library has changed it.
  *
  * C code writes while Python's lock is released, so this cannot call back. It keeps a list, whose
  * entries are described in ftweb/app/disk/writes.py.
@@ -33,6 +33,9 @@ interface Files {
   rmdir: (path: string) => void;
 }
 
+/** Any path but those of devices and temporary files. The app's folder is at the top. */
+const OUTSIDE = /^\/(?!(dev|tmp)\/)/;
+
 /** Begin to record. The result returns the changes since its last call as JSON, or "" for none. */
 function watch(files: Files, folder: string): () => string {
   const { write, msync, doTruncate, mknod, rename } = files;
@@ -40,6 +43,7 @@ function watch(files: Files, folder: string): () => string {
 
   function record(kind: Kind, path: string, start = 0, end = 0): void {
     if (path.startsWith(folder)) changes.push([kind, path.slice(folder.length), start, end]);
+    else if (OUTSIDE.test(path)) changes.push([kind, `..${path}`, start, end]);
   }
 
   // A stream's own path is out of date once its file has been renamed or removed.
@@ -87,7 +91,7 @@ function watch(files: Files, folder: string): () => string {
   return () => (changes.length > 0 ? JSON.stringify(changes.splice(0)) : "");
 }
 
-/** Only an app with a database or a folder takes up the offer (pyodide_app/writes.py). */
+/** Python takes up the offer once it has imported the app (pyodide_app/writes.py). */
 export function offerWrites(python: PyodideAPI): PyodideAPI {
   const files = python.FS as unknown as Files;
   python.registerJsModule("ftweb_writes", { watch: (folder: string) => watch(files, folder) });

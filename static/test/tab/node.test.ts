@@ -151,6 +151,7 @@ test("the worker gets absolute URLs", () => {
       runtime: "http://192.0.2.7:8765/ftweb/runtime/1/",
       bundleUrl: `http://192.0.2.7:8765/ftweb/bundle/${WELCOME.bundle}.zip`,
       bundle: WELCOME.bundle,
+      bundleProof: access("http://192.0.2.7:8765", "bundle").proof,
       visible: true,
       welcome: WELCOME,
       httpUrl: "ws://192.0.2.7:8765/ftweb/http",

@@ -44,7 +44,8 @@ async def test_the_copy_from_before_an_import_lasts_a_month(config, command, tmp
     (config.app_dir / "app.py").write_text(NOTES)
     for name in ("Lovelace", "Hopper"):
         file = make(tmp_path / f"{name}.db", name)
-        status, said = command("database", "import", file, "--app", config.app_dir, "--data", data)
+        where = ("--app", config.app_dir, "--data", data)
+        status, said = command("database", "import", file, *where, "--force")
         assert status == 0, said
     (copy,) = (data / "copies").glob("before-version-*.zip")
     days_pass(28)
@@ -114,7 +115,7 @@ async def test_copies_expire_even_if_no_new_one_can_be_taken(config, days_pass, 
 async def test_a_second_laptop_drops_earlier_versions_of_the_app(config, tmp_path, days_pass):
     second = config.data_dir.with_name("data-second")
     for text in ("Lovelace", "Hopper"):
-        (config.app_dir / "names.txt").write_text(text)
+        (config.app_dir / "names.py").write_text(f"NAME = {text!r}")
         async with running(config) as first:
             presenter = Presenter(origin=first.origin, token=config.identity.presenter_token)
             await join(presenter, await ask(presenter), second)

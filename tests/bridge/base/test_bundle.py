@@ -28,7 +28,7 @@ def app(tmp_path: Path) -> Path:
         app_dot_py="server = 1\n",
         pages__index_dot_html="<!doctype html>",
         pages__style_dot_css="body {}",
-        data__words_dot_txt="one",
+        data__words_dot_py="one",
     )
 
 
@@ -50,7 +50,7 @@ def test_a_bundle_holds_the_files_and_is_named_by_its_hash(app: Path) -> None:
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
         assert archive.namelist() == [
             "app.py",
-            "data/words.txt",
+            "data/words.py",
             "pages/index.html",
             "pages/style.css",
         ]

@@ -85,3 +85,28 @@ def test_a_proxy_that_adds_no_header_is_recognised_and_reported(caplog):
     assert marked("127.0.0.1", "host: VOTE.example.org")[0]
     assert marked("127.0.0.1", "host: localhost:8765", f"origin: {PUBLIC}")[0]
     assert "sends no X-Forwarded-For" in caplog.text
+
+
+CLAIMS = {
+    b"host": b"192.0.2.1:8765",
+    b"forwarded": b"host=other.example",
+    b"x-forwarded-for": b"198.51.100.7",
+    b"x-forwarded-host": b"other.example",
+    b"x-forwarded-proto": b"https",
+    b"x-forwarded-user": b"ada",
+    b"x-real-ip": b"198.51.100.7",
+}
+
+
+@pytest.mark.parametrize("proxy", [None, Proxy(origin=PUBLIC)])
+def test_an_app_gets_only_the_claims_of_a_trusted_proxy(proxy):
+    def pass_on(peer):
+        scope = {"client": (peer, 1), "scheme": "http", "headers": list(CLAIMS.items())}
+        ProxyReader(proxy).mark(scope)
+        return scope["client"][0], sorted(scope["headers"])
+
+    own = {b"forwarded": b'host="%s"' % (proxy.host if proxy else CLAIMS[b"host"])}
+    believed = {name: text for name, text in CLAIMS.items() if name != b"x-forwarded-host"}
+    assert pass_on("127.0.0.1") == ("198.51.100.7", sorted((believed | own).items()))
+    left = {b"host": CLAIMS[b"host"], b"x-forwarded-for": b"unknown", b"x-real-ip": b"unknown"}
+    assert pass_on("192.0.2.9") == ("192.0.2.9", sorted((left | own).items()))

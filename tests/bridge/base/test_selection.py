@@ -19,7 +19,6 @@ import pytest
 
 from ftweb.app.web_app import WEB_APP_FILE
 from ftweb.bridge.base.bundle import Bundle, make_bundle, note_declared_data, read_bundle
-from ftweb.bridge.base.selection.rules import select_files
 from ftweb.bridge.dev.playground import server_part
 from ftweb.cli.checks.sent_files import describe_data_files
 from ftweb.errors import AppLoadError
@@ -84,7 +83,9 @@ def list_members(bundle: Bundle) -> set[str]:
     """Also checks that a second laptop keeps the bundle as it is."""
     assert read_bundle(bundle.data, sha256=bundle.sha256) == bundle
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
-        return set(archive.namelist()) - {"app.py", "pages/index.html"}
+        empty = {one.filename for one in archive.infolist() if not one.file_size}
+        stand_ins = {name for name in empty if name.endswith(".ftweb-unlisted")}
+        return set(archive.namelist()) - stand_ins - {"app.py", "pages/index.html"}
 
 
 SECRETS = {
@@ -110,7 +111,7 @@ SECRETS = {
     "environment": f"$env:FTWEB_TOKEN = '{TOKEN}'",
     "private key": f"-----BEGIN {'PRIVATE'} KEY-----\n{'A' * 64}\n",
 }
-"""These stay even in a folder that the app reads or serves."""
+"""These stay even in a folder that the app lists."""
 
 ACCIDENTS = SECRETS | {
     "database": DATABASE,
@@ -143,16 +144,18 @@ ACCIDENTS = SECRETS | {
 @pytest.mark.parametrize(
     "what, name",
     [
-        *((what, "notes") for what in ACCIDENTS),
-        *((what, name) for what in SECRETS for name in ("pages/logo.png", "lists/a")),
+        *((what, name) for what in ACCIDENTS for name in ("notes", "pages/logo.png")),
+        *((what, "lists/a") for what in SECRETS),
     ],
 )
 def test_data_stays_whatever_it_is_called(tmp_path: Path, what: str, name: str) -> None:
-    code = {"app.py": "LISTS = 'lists'"}
-    before = make_bundle(write_app(tmp_path, code))
-    after = make_bundle(write_app(tmp_path, {**code, name: ACCIDENTS[what]}))
+    own = {"part-of-app.txt": "only:\n*\nlists", "lists/b": "one"}
+    before = make_bundle(write_app(tmp_path, own))
+    after = make_bundle(write_app(tmp_path, {name: ACCIDENTS[what]}))
     assert after == before
     assert [one.name for one in after.selection.withheld] == [name]
+    write_app(tmp_path, {"part-of-app.txt": "lists"})
+    assert list_members(make_bundle(tmp_path)) == set(own)
 
 
 def test_every_releases_data_and_backups_stay(tmp_path: Path) -> None:
@@ -171,7 +174,7 @@ def test_every_releases_data_and_backups_stay(tmp_path: Path) -> None:
 def test_a_data_directory_stays_but_the_apps_files_in_it_do_not(
     tmp_path: Path, folder: str
 ) -> None:
-    own = {"app.py": "open(HERE / 'words.txt')", f"{folder}words.txt": "one"}
+    own = {"part-of-app.txt": f"{folder}words.txt", f"{folder}words.txt": "one"}
     before = make_bundle(write_app(tmp_path, own))
     inside = {
         **DATA,
@@ -217,228 +220,111 @@ def test_what_is_left_in_or_taken_from_a_data_directory_stays(tmp_path: Path) ->
         b"",
     ],
 )
-def test_other_files_are_sent_whatever_they_are_called(
+def test_a_pattern_sends_other_files_whatever_they_are_called(
     tmp_path: Path, content: str | bytes
 ) -> None:
     files = dict.fromkeys(["backup.zip", "dump.sql", "identity.json", "files/a", "start"], content)
+    files["part-of-app.txt"] = "*"
     assert list_members(make_bundle(write_app(tmp_path, files))) == set(files)
 
 
-@pytest.mark.parametrize(
-    "code, name, content",
-    [
-        ("db.executescript(open('schema.sql').read())", "schema.sql", SCHEMA),
-        ("def f():\n  app.open_resource('schema.sql')", "blog/schema.sql", SCHEMA),
-        ("Path(__file__).with_name('Words.db')", "words.db", DATABASE),
-        ("connect(f'file:{HERE}/words.db?mode=ro', uri=True)", "words.db", DATABASE),
-        ("create_engine('sqlite:///words.db')", "instance/words.db", DATABASE),
-        ("db.execute(\"ATTACH 'words.db' AS w\")", "words.db", DATABASE),
-        ("connect(Path(__file__).with_suffix('.db'))", "app.db", DATABASE),
-        ("connect(os.path.join(HERE, 'lang', code + '.db'))", "lang/en.db", DATABASE),
-        ("connect('lang/%s.db' % code)", "lang/en.db", DATABASE),
-        ("SQL = HERE / 'sql'\nsorted(SQL.glob('*.sql'))", "sql/01.sql", SCHEMA),
-        ("for name in os.listdir('seeds'): pass", "seeds/users", SCHEMA),
-        ("for n in ('a', 'b'): open('{}.sql'.format(n))", "a.sql", SCHEMA),
-        ("call_command('loaddata', 'users')", "polls/fixtures/users.json", ROWS),
-        ("call_command('loaddata', *names)", "polls/fixtures/users.json", ROWS),
-        ("ZipFile('seed.zip')", "seed.zip", zipped({"seed.sql": SCHEMA})),
-        ("import store", "seed.sql", SCHEMA),
-        ("json.load(open('config.json'))", "atlas.db", DATABASE),
-        ("", "pages/map.db", DATABASE),
-        ("open('settings.ini')", "atlas.db", DATABASE),
-        ("send_file('words.db', download_name='words.db')", "words.db", DATABASE),
-        ("url_for('static', filename='words.db')", "static/words.db", DATABASE),
-        ("name = 'a'\ndef f(name): send_from_directory(HERE / 'dl', name)", "dl/1.db", DATABASE),
-        ("flask.send_from_directory(directory='dl', path=name)", "dl/1.db", DATABASE),
-        ("redirect('/dl/week%202.db')", "pages/dl/week 2.db", DATABASE),
-        ("PAGE = '<a href=/static/a.db>Get it</a>'", "static/a.db", DATABASE),
-        ("open('words.zst', 'rb')", "words.zst", ACCIDENTS["zstd"]),
-    ],
-)
-def test_what_an_app_reads_is_sent_and_a_dump_elsewhere_is_not(
-    tmp_path: Path, code: str, name: str, content: str | bytes
+USUAL = [
+    "store/models.py",
+    "schema.sql",
+    "index.html",
+    "migrations/alembic.ini",
+    "locale/de/LC_MESSAGES/django.mo",
+    "blog/templates/blog/post.html",
+    "templates/mail/reset.txt",
+    "views/page.j2",
+    "pages/lib/main.js",
+    "pages/Logo.PNG",
+    "pages/robots.txt",
+    "blog/static/site.css",
+    "static/site.css.gz",
+    "assets/font.woff2",
+]
+
+CLASS_LISTS = [
+    f"{folder}{name}"
+    for folder in ("", "old/", "pages/", "static/", "blog/static/", "assets/")
+    for name in ("9a.csv", "9a.txt", "9a.xlsx", "9a.json", "9a.pdf", "9a.md", "9a.zip", "9a")
+] + ["9a.html", "photos/ada.jpg", "templates/9a.csv"]
+
+
+@pytest.mark.parametrize("is_site", [False, True], ids=["app.py", "site"])
+def test_an_app_without_a_list_sends_only_code_templates_and_pages(
+    tmp_path: Path, is_site: bool
 ) -> None:
-    others = {
-        "store.py": "SEED = 'seed.sql'",
-        "config.json": '{"database": "atlas.db"}',
-        "settings.ini": "[app]\ndatabase = atlas.db\n",
-        "pages/main.js": "fetch('./map.db')",
-    }
-    write_app(tmp_path, {"app.py": code, name: content, "old/all.dump": DUMP, **others})
-    assert list_members(make_bundle(tmp_path)) == {name, *others}
+    files = dict.fromkeys(USUAL, "x") | dict.fromkeys(CLASS_LISTS, "Ada Alder")
+    files |= dict.fromkeys(["pages/all.sql", "static/all.sql", "all.sql"], DUMP)
+    files["app.py"] = f"open({CLASS_LISTS!r}); glob('*.sql'); os.listdir('old')"
+    site = {".ftweb/web-app.json": '{"name": "a", "target": "app:app"}'} if is_site else {}
+    bundle = make_bundle(write_app(tmp_path, files | site))
+    assert list_members(bundle) - {WEB_APP_FILE} == set(USUAL)
+    assert b"Ada Alder" not in bundle.data
+    assert b"'ada'" not in bundle.data
+    assert set(bundle.pages) <= {"index.html", "lib/main.js", "Logo.PNG", "robots.txt"}
 
 
 @pytest.mark.parametrize(
-    "files",
+    "lines, is_sent",
     [
-        {"app.py": '"""dump.sql"""\n# dump.sql'},
-        {"app.py": "if __name__ == '__main__':\n  run('dump.sql')"},
-        {"app.py": "OUT = HERE / 'dump.sql'\nopen(OUT, 'w')"},
-        {"app.py": "(HERE / 'sql').glob('*.sql'); open('sql/' + name); f'd{n}'; HERE / name"},
-        {"backup.py": "run('dump.sql')", "scripts/load.py": "open('dump.sql')"},
-        {"app.py": "send_file(buffer, download_name='dump.sql')"},
-        {"app.py": "FileResponse(path, filename=f'{day}.sql')"},
-        {"pages/a.html": '<a href="/export" download="dump.sql"><a download=dump.sql>'},
-        {"pages/a.html": '<p class="a">Run sqlite3 x .dump > dump.sql</p><p class="b">'},
-        {"pages/a.js": 'a.download = "dump.sql"; a.setAttribute("download", `${day}.sql`)'},
-        {"pages/a.js": 'f("a"); return dump.sql; pick("*.sql"); fetch(`/rows/${id}`)'},
-        {"app.py": "@server.on('old')\ndef f(a): return {'old': a['old'] or a.get('old')}"},
-        {"app.py": "@app.route('/old/<name>')\ndef f(name): return redirect(f'/old/{name}')"},
-        {"app.py": "send({'type': 'old'}), mode == 'old', f'{count}d', name.endswith('.sql')"},
-        {"README.md": "dump.sql", "compose.yml": "- ./dump.sql:/init"},
+        ("pages/*\nstatic/*", False),
+        ("*", False),
+        ("*.csv", True),
+        ("pages\nstatic", True),
+        ("pages/9a.csv\nstatic/9a.csv", True),
     ],
 )
-@pytest.mark.parametrize("name", ["dump.sql", "old/dump.sql"])
-def test_a_mere_mention_does_not_send_a_dump(tmp_path: Path, files: Files, name: str) -> None:
-    write_app(tmp_path, {name: DUMP, **files})
-    assert name not in list_members(make_bundle(tmp_path))
-
-
-@pytest.mark.parametrize(
-    "markup, name",
-    [
-        ('<a href="dl/week%202.zip">', "dl/week 2.zip"),
-        ('<a href="dl/week 2.zip" download="week 2.zip">', "dl/week 2.zip"),
-        ("<a href='/dl/%C3%9Cbung%201.db?v=2#top'>", "dl/Übung 1.db"),
-        ("<a href=dl/&Uuml;bung.db download>", "dl/U\u0308bung.db"),
-        ('<a href="dl/Ada\'s (1).db">', "dl/Ada's (1).db"),
-        ("<a href=\"{% static 'dl/a.db' %}\">", "dl/a.db"),
-        ('<a href="dl/w{{ n }}.db">', "dl/w1.db"),
-        ("fetch(`dl/w${n}.db`)", "dl/w1.db"),
-        ("fetch('/dl/w' + (n + 1) + '.db')", "dl/w1.db"),
-        ('fetch("dl/" + name)', "dl/w1.db"),
-    ],
-)
-def test_an_app_with_a_database_serves_only_linked_ones(
-    tmp_path: Path, markup: str, name: str
+def test_a_table_is_served_only_by_its_type_its_folder_or_its_name(
+    tmp_path: Path, lines: str, is_sent: bool
 ) -> None:
-    files = {"pages/index.html": markup, f"pages/{name}": DATABASE, "pages/all.db": DATABASE}
-    bundle = make_bundle(write_app(tmp_path, {**files, "dl/w2.db": DATABASE, "app.py": WITH_DISK}))
-    assert list_members(bundle) == {f"pages/{name}", "dl/w2.db.ftweb-outline"}
-    assert name in bundle.pages
+    tables = dict.fromkeys(["pages/9a.csv", "static/9a.csv"], "Ada Alder")
+    listing = {"part-of-app.txt": f"only:\npages/index.html\n{lines}"}
+    bundle = make_bundle(write_app(tmp_path, tables | listing))
+    assert list_members(bundle) == {*listing, *(tables if is_sent else ())}
+    assert ("9a.csv" in bundle.pages) == is_sent
 
 
-@pytest.mark.parametrize(
-    "files, noted",
-    [
-        ({"app.py": "open('a.sql')", "a.sql": DUMP}, ["a.sql"]),
-        ({"app.py": "open('a.sql')", "a.sql": f"-- MySQL dump\n{SCHEMA}"}, ["a.sql"]),
-        ({"app.py": "open('a.sql')", "a.sql": SCHEMA * 1000}, ["a.sql"]),
-        ({"app.py": "open(f'{name}.sql')", "a.sql": SCHEMA}, ["a.sql"]),
-        ({"app.py": "connect('a.db')", "a.db": DATABASE}, ["a.db"]),
-        ({"pages/a.js": "saveAs(blob, 'a.sql')", "pages/a.sql": SCHEMA}, ["pages/a.sql"]),
-        ({"app.py": f"LINK = '{LINK}'"}, ["app.py"]),
-        ({"ask.py": f"connect(presenter_token='{TOKEN}')"}, ["ask.py"]),
-        ({"pages/index.html": f"<a href='{LINK}'>"}, ["pages/index.html"]),
-        ({"app.py": "open('a.sql')", "a.sql": f"-- Seeds\n{SCHEMA}"}, []),
-        ({"app.py": "open('a.sql')", "a.sql": DUMP, "part-of-app.txt": "a.sql"}, []),
-    ],
-)
-def test_data_that_is_sent_gets_a_note(tmp_path: Path, files: Files, noted: list[str]) -> None:
-    bundle = make_bundle(write_app(tmp_path, files))
-    notes = describe_data_files(bundle)
-    assert set(files) <= set(bundle.selection.sent)
-    assert [note.split()[0] for note in notes] == noted
-    assert all("phones get it" in note for note in notes)
+def test_the_offered_lines_send_every_unlisted_file_and_no_data(tmp_path: Path) -> None:
+    files = dict.fromkeys(["words.txt", "quiz/a.md", "quiz/b.md", "pages/a.json"], "x")
+    others = {"README.md": "x", "Dockerfile": "x", "quiz/dump.md": DUMP}
+    bundle = make_bundle(write_app(tmp_path, files | others))
+    lines = ["pages/a.json", "quiz/*.md", "words.txt"]
+    assert f": {', '.join(lines)}. Add each" in describe_data_files(bundle)[-1]
+    write_app(tmp_path, {"part-of-app.txt": "\n".join(lines)})
+    assert list_members(make_bundle(tmp_path)) == {*files, "part-of-app.txt"}
 
 
-def test_notes_begin_with_what_is_sent_and_with_missing_pages(tmp_path: Path) -> None:
-    sent = [f"words/{number:02}.db" for number in range(25)]
-    files = dict.fromkeys([*sent, *(f"a{n}" for n in range(30))], DATABASE)
+def test_code_with_the_presenter_token_is_sent_only_by_its_name(tmp_path: Path) -> None:
+    files = {"ask.py": f"connect(presenter_token='{TOKEN}')", "pages/index.html": LINK}
+    assert TOKEN.encode() not in make_bundle(write_app(tmp_path, files)).data
+    with pytest.raises(AppLoadError, match=r"presenter token.*add this line.*: app\.py"):
+        make_bundle(write_app(tmp_path, {"app.py": f"LINK = '{LINK}'"}))
+    (tmp_path / "part-of-app.txt").write_text("app.py\nask.py")
+    assert list_members(make_bundle(tmp_path)) == {"ask.py", "part-of-app.txt"}
+
+
+def test_notes_begin_with_missing_pages(tmp_path: Path) -> None:
+    files = dict.fromkeys((f"a{n}" for n in range(30)), DATABASE)
     files["pages/week.csv"] = encoded(ACCIDENTS["results of 0.1"])
-    write_app(tmp_path, {"app.py": "glob('words/*')", "pages/term": BACKUP, **files})
-    notes = describe_data_files(make_bundle(tmp_path))
-    assert [note.split()[0] for note in notes[:27]] == [*sent, "pages/week.csv", "pages/term"]
+    notes = describe_data_files(make_bundle(write_app(tmp_path, {"pages/term": BACKUP, **files})))
+    assert [note.split()[0] for note in notes[:2]] == ["pages/week.csv", "pages/term"]
     assert notes[-1].startswith("And 12 more")
 
 
-def test_a_copy_with_the_same_name_is_not_what_the_app_reads(tmp_path: Path) -> None:
-    code = "connect(HERE / 'words.db'); open('sql/seed.sql'); request['rows']"
-    meant = {"words.db": DATABASE, "sql/seed.sql": SCHEMA, "pages/map.db": DATABASE}
-    copies = dict.fromkeys(["old/words.db", "seed.sql", "old/map.db", "rows"], DATABASE)
-    write_app(tmp_path, {"app.py": code, "pages/index.html": "<a href=map.db>", **meant, **copies})
-    assert list_members(make_bundle(tmp_path)) == set(meant)
-
-
-QUIZ = "# Europe\n\n## Capital?\n- [x] Paris\n- Rome\n"
-STARTER = zipped({"main.py": "", "shop.db": DATABASE})
-CONSTANT = "class Words:\n    HOME = Path(__file__).parent / 'words'\nopen(Words.HOME / name)"
-SERVING = "Mount('/get', StaticFiles(directory=Path(__file__).parent / 'handouts'))"
-RESOURCES = "import importlib.resources, atlas\nimportlib.resources.files(atlas).joinpath(name)"
-INDEX = {"pages/index.html": "<script>fetch('index.json')</script>", "pages/index.json": "[]"}
-
-
-@pytest.mark.parametrize(
-    "files, name, content",
-    [
-        ({"app.py": CONSTANT}, "words/en.db", DATABASE),
-        (
-            {"app.py": "import settings\nsettings.QUIZZES", "settings.py": "QUIZZES = 'quizzes'"},
-            "quizzes/Europe.md",
-            QUIZ,
-        ),
-        ({"app.py": RESOURCES, "atlas/__init__.py": ""}, "atlas/world.db", DATABASE),
-        ({"app.py": SERVING}, "handouts/shop.db", DATABASE),
-        ({"app.py": SERVING}, "handouts/week 1/starter.zip", STARTER),
-        ({"app.py": SERVING}, "handouts/cards.csv", "Name,Points\nAce,11\n"),
-        (INDEX, "pages/week/shop.db", DATABASE),
-        (INDEX, "pages/exercise.sql", DUMP),
-        (INDEX, "pages/Europe.md", QUIZ),
-        ({**INDEX, "app.py": WITH_DISK, "pages/index.json": '["a.db"]'}, "pages/a.db", DATABASE),
-        ({"app.py": f"{WITH_DISK}state = {{'files': ['a.db']}}"}, "pages/dl/a.db", DATABASE),
-        ({"app.py": "read(os.environ.get('WORDS', 'words'))"}, "words/en", DATABASE),
-        ({"app.py": "def read(folder='words'): pass"}, "words/en", DATABASE),
-        ({"app.py": "os.listdir(HERE + '/words')"}, "words/en", DATABASE),
-        ({"app.py": "[n for n in os.listdir() if n.endswith('.db')]"}, "en.db", DATABASE),
-        ({"app.py": "open('a.toml')", "a.toml": "folder = 'words'"}, "words/en", DATABASE),
-        ({"app.py": "import a.b", "a/b.py": "HERE / 'words'"}, "a/words/en", DATABASE),
-        ({"app.py": "StaticFiles(directory='dumps')"}, "dumps/shop.sql", DUMP),
-        ({"app.py": "os.listdir('part' + str(n))"}, "part1/a.sql", DUMP),
-        ({"app.py": "open(f'unit{n}/{n}.sql')"}, "unit1/a.sql", DUMP),
-        ({"app.py": "[one.iterdir() for one in HERE.glob('unit*')]"}, "unit2/a", DUMP),
-        ({"app.py": "open('sets' + os.sep + name)"}, "sets/a", DUMP),
-        ({"app.py": "HERE.glob('*/*.sql')", "b.sql": ""}, "x/a.sql", DUMP),
-        ({"app.py": "HERE.rglob('*.sql')", "b.sql": ""}, "x/y/a.sql", DUMP),
-        ({"app.py": "glob('**/*.sql', recursive=True)", "b.sql": ""}, "x/a.sql", DUMP),
-        ({"app.py": "os.walk(HERE), name.endswith('.sql')", "b.sql": ""}, "x/a.sql", DUMP),
-        ({"app.py": "HERE.glob('chap[0-9].db')"}, "chap1.db", DATABASE),
-        ({"app.py": "HERE.glob('chap?.db')"}, "chap1.db", DATABASE),
-        ({"app.py": "(HERE / 'a').with_suffix('.db'), 'x'", "x/b.db": ""}, "a.db", DATABASE),
-        ({"app.py": "open('index.csv')", "index.csv": "old;a.db"}, "a.db", DATABASE),
-        ({"app.py": "open('quiz.md')", "quiz.md": "The old [shop](a.zip)"}, "a.zip", STARTER),
-        ({"app.py": "Flask(__name__)"}, "static/en.db", DATABASE),
-    ],
-)
-def test_an_app_without_a_list_gets_the_folders_that_it_reads_or_serves(
-    tmp_path: Path, files: Files, name: str, content: str | bytes
-) -> None:
-    dumps = dict.fromkeys(["all.dump", "old/all.dump"], DUMP)
-    bundle = make_bundle(write_app(tmp_path, {**files, name: content, **dumps}))
-    assert list_members(bundle) == {name, *files} - {"app.py", "pages/index.html"}
-    named = {
-        note.partition(" looks like ")[0].partition(" is ")[0]
-        for note in describe_data_files(bundle)
-    }
-    assert named == {*dumps, *[name] * (not name.endswith(".csv"))}
-
-
-def test_a_web_apps_packages_and_backups_are_no_folders_that_it_reads() -> None:
-    settings = "INSTALLED_APPS = ['polls']\nBACKUPS = BASE / 'backups'\nSEEDS = BASE / 'seeds'"
-    files = {
-        WEB_APP_FILE: '{"target": "site_:app"}',
-        "site_.py": settings,
-        "polls/__init__.py": "",
-        **dict.fromkeys(["polls/a", "polls/fixtures/a", "backups/a", "pages/a", "seeds/a"], ROWS),
-    }
-    selection = select_files(files, lambda name: io.BytesIO(encoded(files[name])))
-    assert [one.name for one in selection.admitted] == ["seeds/a"]
+def test_saving_results_in_the_folder_does_not_change_an_app_without_a_list(tmp_path: Path) -> None:
+    before = make_bundle(write_app(tmp_path, {}))
+    files = {"marks.csv": ACCIDENTS["results of 0.1"], "term.zip": BACKUP}
+    assert make_bundle(write_app(tmp_path, files)) == before
 
 
 @pytest.mark.parametrize("name", ["prod.env", "config/prod.env.bak", "pages/prod.env"])
-def test_environment_files_stay_unless_the_app_names_them(tmp_path: Path, name: str) -> None:
-    files = {"app.py": "HERE / 'config'", name: "SECRET_KEY=a\n", "pages/app.env.js": ""}
-    assert list_members(make_bundle(write_app(tmp_path, files))) == {"pages/app.env.js"}
-    assert name in list_members(make_bundle(write_app(tmp_path, {"app.py": f"load({name!r})"})))
+def test_environment_files_stay_unless_the_list_names_them(tmp_path: Path, name: str) -> None:
+    files = {"part-of-app.txt": "*\nconfig\npages", "config/a": "", "pages/app.env.js": ""}
+    assert list_members(make_bundle(write_app(tmp_path, {name: "KEY=a", **files}))) == set(files)
+    assert name in list_members(make_bundle(write_app(tmp_path, {"part-of-app.txt": name})))
 
 
 def test_a_complete_list_sends_nothing_else_and_guesses_nothing(tmp_path: Path) -> None:
@@ -466,19 +352,14 @@ def test_a_complete_list_sends_nothing_else_and_guesses_nothing(tmp_path: Path) 
         "seed.sql",
         "words/marks.csv",
     ]
-    assert notes[-1] == "Phones do not get what part-of-app.txt does not list: class list.txt."
+    assert notes[-1].startswith("These files stay on this laptop: class list.txt. Add each")
+    assert b"class list" not in bundle.data
 
 
 def test_a_listed_name_fits_however_its_accents_are_stored(tmp_path: Path) -> None:
     files = {"U\u0308bung.db": DATABASE, "U\u0308bung/a": "", "U\u0308bung.txt": ""}
     listing = {"part-of-app.txt": "only:\npages/*\nÜbung.db\nÜbung\nÜ*.txt"}
     assert list_members(make_bundle(write_app(tmp_path, files | listing))) == {*files, *listing}
-
-
-def test_an_exported_lesson_in_a_listed_folder_gets_a_note(tmp_path: Path) -> None:
-    files = {"part-of-app.txt": "quiz", "quiz/a": "// ftweb title: A", "quiz/b": DATABASE}
-    (note,) = describe_data_files(make_bundle(write_app(tmp_path, files)))
-    assert note.startswith("quiz/a is an export of a lesson, and phones get it")
 
 
 def test_an_export_under_the_name_of_the_apps_database_stays(tmp_path: Path) -> None:
@@ -505,39 +386,28 @@ def test_an_app_with_a_database_sends_no_rows_of_a_copy(tmp_path: Path) -> None:
     assert b"ada" not in bundle.data
 
 
-def test_an_export_in_pages_does_not_pass_for_the_apps_database(tmp_path: Path) -> None:
-    code = f"{WITH_DISK}connect(HERE / 'pages' / 'map.db'); redirect(f'/old/{{name}}')"
-    files = {"pages/own.db": DATABASE, "pages/map.db": DATABASE, "old/dump": DUMP}
-    bundle = make_bundle(write_app(tmp_path, {"app.py": code, **files}))
-    assert list_members(bundle) == {"pages/map.db"}
-
-
 def test_a_bundle_of_an_earlier_release_loses_its_data(tmp_path: Path) -> None:
-    own = {"app.py": "open('schema.sql')", "pages/index.html": "<p>", "schema.sql": SCHEMA}
-    data = {"pages/term.zip": BACKUP, "dump": DUMP} | {f"saved/{n}": DATA[n] for n in DATA}
+    own = {"app.py": "", "pages/index.html": "<p>", "9a.csv": "Ada", "dump": DUMP}
+    data = {"pages/term.zip": BACKUP} | {f"saved/{n}": DATA[n] for n in DATA}
     old = zipped(dict(sorted((own | data).items())), zipfile.ZIP_STORED)
     read = read_bundle(old, sha256=hashlib.sha256(old).hexdigest())
     assert read == make_bundle(write_app(tmp_path, own))
+    assert not list_members(read)
     assert {one.name for one in read.selection.withheld} == {"pages/term.zip", "dump", "saved/"}
 
 
-@pytest.mark.parametrize(
-    "sign",
-    [
-        {"pages/__init__.py": ""},
-        {"app.py": "from pages import views"},
-        {"app.py": "import site_.urls", "site_/urls.py": "include('pages.urls')"},
-    ],
-)
+@pytest.mark.parametrize("sign", [{"pages/__init__.py": ""}, {}])
 def test_a_package_called_pages_goes_to_tabs_but_is_not_served(tmp_path: Path, sign: Files) -> None:
-    source = ["views.py", "views.py~", "migrations/0001.py", "templates/pages/a.html", "base.html"]
+    source = ["views.py", "migrations/0001.py", "templates/pages/a.html", "base.html"]
     files = {f"pages/{name}": "x = '{% block %}'" for name in source}
-    bundle = make_bundle(write_app(tmp_path, {**files, **sign, "pages/style.css": ""}))
+    others = {"pages/style.css": "", "pages/views.py~": "x", "part-of-app.txt": "pages"}
+    bundle = make_bundle(write_app(tmp_path, {**files, **sign, **others}))
     assert set(bundle.pages) == {"index.html", "style.css"}
     assert list_members(bundle) >= set(files)
     assert "pages/views.py" in server_part(bundle), "ftweb dev must reload it as code"
 
 
-def test_a_script_among_the_pages_is_still_served(tmp_path: Path) -> None:
-    files = {"pages/exercise.py": "", "pages/lib/__init__.py": "", "pages/lib/secret.py": ""}
-    assert set(make_bundle(write_app(tmp_path, files)).pages) == {"index.html", "exercise.py"}
+def test_a_script_among_the_pages_is_served_if_the_list_names_it(tmp_path: Path) -> None:
+    files = dict.fromkeys(["pages/exercise.py", "pages/solution.py", "pages/lib/__init__.py"], "")
+    bundle = make_bundle(write_app(tmp_path, {**files, "part-of-app.txt": "pages/exercise.py"}))
+    assert set(bundle.pages) == {"index.html", "exercise.py"}

@@ -244,3 +244,22 @@ async def test_if_the_presenter_decides_who_may_host_other_devices_do_not_stand_
         await page.close()
     finally:
         await bridge.stop()
+
+
+@pytest.mark.parametrize("writes, status", [(False, 200), (True, 503)])
+async def test_a_get_goes_to_the_next_page_unless_it_may_have_written(
+    bridge: Bridge, writes: bool, status: int
+) -> None:
+    first = await Page.ask(bridge, "Counter", state=0)
+    port = json.loads(await first.socket.recv())["port"]
+    second = await Page.ask(bridge, "Counter", state=0)
+    await (await second.socket.ping())
+    taking_over = asyncio.create_task(second.answered())
+    asked = asyncio.create_task(get(f"http://127.0.0.1:{port}/count"))
+    while isinstance(await first.socket.recv(), str):
+        await first.socket.send(json.dumps({"type": "pong"}))
+    if writes:
+        await first.socket.send(json.dumps({"state": 1}))
+    await first.close()
+    assert (await asked).status_code == status
+    await (await taking_over).close()

@@ -94,7 +94,7 @@ async def test_a_repeated_request_does_not_get_its_login_back_after_an_import(co
     await asyncio.to_thread(export_database, tmp_path / "before", options, of=None, force=False)
     async with visit_site(config) as http:
         assert (await http.post("/", headers=headers)).cookies["user"] == "1"
-    await asyncio.to_thread(import_database, tmp_path / "before", options, of=None)
+    await asyncio.to_thread(import_database, tmp_path / "before", options, of=None, force=True)
     async with visit_site(config) as http:
         again = await http.post("/", headers=headers)
     assert (again.status_code, dict(again.cookies)) == (409, {})

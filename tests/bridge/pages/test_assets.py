@@ -284,6 +284,7 @@ def test_pages_may_not_hide_the_runtimes_addresses(runtime: Path, app: Path, nam
     path = app / "pages" / name
     path.parent.mkdir(exist_ok=True)
     path.write_text("x", encoding="utf-8")
+    (app / "part-of-app.txt").write_text("pages", encoding="utf-8")
     with pytest.raises(AppLoadError, match="rename"):
         Assets(runtime_dir=runtime, bundle=make_bundle(app))
 

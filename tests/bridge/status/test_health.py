@@ -17,7 +17,7 @@ def report(
     relay = SimpleNamespace(
         hosting=Hosting(epoch=3, term=9, host=host, quorum=quorum),
         reach=SimpleNamespace(spare=lambda: 2, standbys=lambda: 4, list_native_nodes=set),
-        life=SimpleNamespace(is_catching_up=catching_up),
+        life=SimpleNamespace(is_catching_up=catching_up, machines=2),
         early=SimpleNamespace(report=lambda: None),
     )
     replica = SimpleNamespace(status=SimpleNamespace(failed=failed))

@@ -30,6 +30,7 @@ async def test_anybody_reads_counts_and_times_and_nothing_else(hosted: tuple[Bri
 async def test_an_apps_own_metrics_page_takes_precedence(bridge: Bridge, app_dir: Path) -> None:
     await bridge.stop()
     (app_dir / "pages" / "metrics").write_text("the app's own")
+    (app_dir / "part-of-app.txt").write_text("pages/metrics")
     await bridge.start()
     assert (await bridge.get("/metrics")).text == "the app's own"
     assert "ftweb_clients 0" in (await bridge.get("/ftweb/metrics")).text

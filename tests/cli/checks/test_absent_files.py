@@ -52,7 +52,7 @@ def test_a_file_that_phones_do_not_get_is_not_there(tmp_path, more, caplog):
     "path, files",
     [
         ("'quiz.md'", {**LIST, "quiz.md": ""}),
-        ("'lqs.pmud'[::-1]", {"dump.sql": DUMP}),
+        ("'lqs.pmud'[::-1]", {**LIST, "dump.sql": DUMP}),
         ("'tests/quiz.md'", {"tests/quiz.md": ""}),
         ("'.secret'", {".secret": ""}),
         ("'pages/a.txt'", {"pages/a.txt": "", "not-for-tabs.txt": "pages"}),
@@ -66,6 +66,15 @@ def test_an_import_that_would_fail_in_a_tab_fails_and_says_why(tmp_path, path, f
     assert error.value.message.startswith(str(app))
     with pytest.raises(AppLoadError, match=reason), play(app):
         pass
+
+
+@pytest.mark.parametrize("absent", ["old/app.py", "data/x.csv", "tests/a.py", "a.csv"])
+def test_another_error_is_not_blamed_on_a_file_with_a_similar_name(tmp_path, absent):
+    more = "raise ValueError('No data for the tests in extra.csv')"
+    files = {"part-of-app.txt": "only:\napp.py\n", absent: ""}
+    with pytest.raises(AppLoadError, match="ValueError") as error:
+        check_app(write_app(tmp_path, more, files))
+    assert "Tabs do not get" not in error.value.message
 
 
 def test_the_laptop_checks_results_with_the_files_of_a_tab(tmp_path):

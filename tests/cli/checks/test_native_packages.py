@@ -6,6 +6,7 @@ import zipfile
 
 import pytest
 
+from ftweb.app.api.loader import KEPT, TABS
 from ftweb.bridge.base.bundle import make_bundle, read_bundle
 from ftweb.bridge.base.layout import NATIVE_FOLDER
 from ftweb.bridge.base.virtual_environment import VirtualEnvironment
@@ -35,6 +36,15 @@ def wsgi(environ, start_response):
     commands = ["./tool"], ["greet"], [sys.executable, "-c", "import greeter; greeter.main()"]
     start_response("200 OK", [])
     return [json.dumps([subprocess.check_output(one, text=True) for one in commands]).encode()]
+"""
+
+FAILING_BACKEND = """
+import sys
+
+def build_wheel(*arguments, **options):
+    print("copying a file\\n" * 99)
+    noise = "a warning\\n" * 99
+    sys.exit(noise + "fast.c:12:4: error: no member named 'trash'\\n" + noise)
 """
 
 
@@ -86,6 +96,7 @@ def test_subprocesses_find_the_packages_their_commands_and_the_projects_scripts(
         )
     (ftweb.home / "requirements.txt").write_text("greeter\nclick\n")
     (ftweb.home / "tool").write_text("#!/usr/bin/env python\nimport greeter; greeter.main()\n")
+    (ftweb.home / "part-of-app.txt").write_text("tool\nwebsite.py\n")
     (ftweb.home / "website.py").write_text(RUNS_PROGRAMS)
     assert Site(ftweb, "run", "website:wsgi", **registry.settings)("") == ["hello\n"] * 3
 
@@ -108,6 +119,7 @@ def test_programs_can_be_run_although_the_bundle_has_no_modes(project, tmp_path)
     files = {"tool": b"#!/bin/sh\n", "bare.sh": b"true", "compiled": b"\x7fELF", "notes": b"# a"}
     for name, content in files.items():
         (project / name).write_bytes(content)
+    (project / "part-of-app.txt").write_text("\n".join(files))
     as_on_windows = make_bundle(project)
     (project / "tool").chmod(0o755)
     assert make_bundle(project).sha256 == as_on_windows.sha256
@@ -213,14 +225,103 @@ def test_without_the_index_pure_packages_come_from_the_bundle(
     assert (folder.venv, (folder.packages / "web.py").is_file()) == (None, True)
 
 
-def test_a_project_that_has_moved_gets_a_new_environment(project, registry, tmp_path):
+def test_a_project_that_has_moved_keeps_its_environment(project, registry, tmp_path):
     registry.wheel("web")
     (project / "requirements.txt").write_text("web\n")
     check(project)
+    shutil.rmtree(registry.folder)
     venv = VirtualEnvironment.of_project(moved := project.rename(tmp_path / "moved"))
     assert not venv.is_usable()
     check(moved)
     assert venv.is_usable()
+    assert list_installed(venv.path) == ["web-1"]
+
+
+def test_a_copy_that_has_followed_links_gets_a_new_environment(project, registry, tmp_path):
+    registry.wheel("web")
+    (project / "requirements.txt").write_text("web\n")
+    check(project)
+    check(copy := shutil.copytree(project, tmp_path / "copy"))
+    venv = VirtualEnvironment.of_project(copy)
+    assert (venv.is_usable(), list_installed(venv.path)) == (True, ["web-1"])
+
+
+def test_what_has_passed_the_check_starts_without_the_index(ftweb, registry, mirror):
+    registry.wheel("click", "IS_THE_APPS = True", tag=mirror.here)  # no tab can have it
+    registry.wheel("greeter", "import sys\ndef main(): print(sys.prefix)")
+    with zipfile.ZipFile(next(registry.folder.glob("greeter*")), "a") as wheel:
+        wheel.writestr(
+            "greeter-1.dist-info/entry_points.txt", "[console_scripts]\ngreet = greeter:main"
+        )
+    (ftweb.home / "requirements.txt").write_text("greeter\nclick\n")
+    (ftweb.home / "tool").write_text("#!/usr/bin/env python\nimport greeter; greeter.main()\n")
+    (ftweb.home / "part-of-app.txt").write_text("tool\nwebsite.py\n")
+    (ftweb.home / "website.py").write_text(RUNS_PROGRAMS)
+    settings = registry.settings | {"UV_NO_CACHE": "1"}
+    assert "can be run" in ftweb("check", "website:wsgi", "--native", **settings).stdout
+    for wheel in registry.folder.iterdir():
+        wheel.unlink()
+    site = Site(ftweb, "run", "website:wsgi", **settings)
+    (prefix,) = set(site(""))
+    assert prefix.startswith(site.info["data"]), "the host's commands do not need the project"
+
+
+def test_without_versions_of_its_own_a_host_gets_those_that_were_checked(
+    project, registry, tmp_path, mirror
+):
+    for tag in (mirror.here, "cp314-cp314-pyemscripten_2026_0_wasm32"):
+        registry.wheel("fast", f"TAG = {tag!r}", tag=tag)
+        with zipfile.ZipFile(registry.folder / f"fast-1-{tag}.whl", "a") as wheel:
+            wheel.writestr("compiled.so", "")
+    (project / "wheels").mkdir()  # from a folder of wheels, uv locks only the hash of one
+    (project / "requirements.txt").write_text("fast\n")
+    packages.prepare(project)
+    for wheel in registry.folder.iterdir():
+        wheel.unlink()
+    install_for_host(tmp_path / "data", bundle := check(project), app_dir=project)
+    (folder := HostFolder(tmp_path / "data" / NATIVE_FOLDER)).unpack(bundle.tab_data)
+    assert mirror.here in (VirtualEnvironment(folder.venv).packages / "fast.py").read_text()
+
+
+def test_a_failed_build_shows_its_error_and_is_not_blamed_on_the_index(ftweb, registry):
+    registry.source("fast", backend=FAILING_BACKEND)
+    (ftweb.home / "requirements.txt").write_text("fast\n")
+    (ftweb.home / "website.py").write_text("def wsgi(environ, start_response): ...\n")
+    said = ftweb("check", "website:wsgi", "--native", **registry.settings).stderr
+    assert "\n  fast.c:12:4: error: no member named 'trash'\n" in said
+    assert "fast==1 has no wheel for this Python, and its own build has failed" in said
+    assert "index" not in said
+
+
+def test_an_index_that_is_out_of_reach_is_named(project, monkeypatch):
+    for name in ("UV_NO_INDEX", "UV_FIND_LINKS"):
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("UV_NO_CACHE", "1")  # and uv is still told to stay offline
+    (project / "requirements.txt").write_text("web\n")
+    with pytest.raises(AppLoadError, match="has to reach the package index"):
+        check(project)
+
+
+@pytest.mark.parametrize("imported", ["import typing_extensions", ""])
+def test_a_pin_with_which_no_tab_could_start_does_not_pass(ftweb, registry, imported):
+    # ftweb has loaded its own version by then. A tab imports anyio whether or not the app does.
+    registry.wheel("typing_extensions", "raise AttributeError('__default__ is not writable')")
+    registry.wheel("anyio", "import typing_extensions")
+    (ftweb.home / "requirements.txt").write_text(
+        f"typing_extensions==1\n{'anyio' * (not imported)}"
+    )
+    (ftweb.home / "website.py").write_text(f"{imported}\ndef wsgi(environ, start_response): ...\n")
+    done = ftweb("check", "website:wsgi", **registry.settings)
+    assert done.returncode == 1
+    assert "is not writable. That happened inside the package typing_extensions" in done.stderr
+
+
+def test_a_pin_that_only_the_tabs_python_can_run_passes_only_for_tabs(ftweb, registry):
+    registry.wheel("typing_extensions", "from typing import no_type_check_decorator")
+    (ftweb.home / "requirements.txt").write_text("typing_extensions==1\n")
+    (ftweb.home / "website.py").write_text("import typing_extensions\nwsgi = lambda a, b: []\n")
+    for mode, status in (("--no-native", 0), ("--native", 1)):
+        assert ftweb("check", "website:wsgi", mode, **registry.settings).returncode == status
 
 
 def test_a_data_command_has_the_hosts_environment(ftweb, registry):
@@ -254,3 +355,16 @@ def test_an_environment_can_be_made_by_a_path_through_another_folder(tmp_path):
     environment.create()
     environment.link_packages()
     assert environment.packages.is_relative_to(tmp_path / "site")
+
+
+def test_tabs_get_their_packages_once_the_index_is_back(project, registry, monkeypatch):
+    registry.wheel("greeter")
+    (project / "requirements.txt").write_text("greeter\n")
+    check(project)
+    shutil.rmtree(project / KEPT / TABS)
+    with monkeypatch.context() as offline:
+        offline.delenv("UV_NO_INDEX")
+        offline.delenv("UV_FIND_LINKS")
+        offline.setenv("UV_NO_CACHE", "1")
+        assert check(project).native_lock.reason.startswith("They lack its packages.")
+    assert check(project).native_lock.reason == ""

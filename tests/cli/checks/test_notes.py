@@ -14,7 +14,6 @@ from ftweb.app.api.loader import HERE, KEPT, SITE, TABS
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.cli.checks import report
 from ftweb.cli.checks.check import check_app
-from tests.cli.conftest import GOOD_APP
 
 WITH_DJANGO = Path(__file__).parents[2] / "e2e" / "apps" / "django"
 LOCAL = ("--host", "127.0.0.1", "--port", "0", "--no-mdns", "--json")
@@ -50,11 +49,11 @@ def project(new_project, tmp_path):
     return shutil.copytree(new_project, tmp_path / "club", symlinks=True)
 
 
-def test_a_new_django_project_starts_with_a_warning_of_debug(ftweb, project):
+def test_a_new_django_project_starts_without_a_warning(ftweb, project):
     running = ftweb.start("run", project, *LOCAL)
     assert ftweb.first_line(running)["name"] == "club"
     _, _, said = ftweb.stop(running)
-    assert "Note: Django's DEBUG is on" in said
+    assert "DEBUG" not in said
     assert "could not" not in said
     assert "send mail" not in said
 
@@ -78,26 +77,6 @@ def test_a_note_that_fails_leaves_the_others(ftweb, project, mail):
     assert "DEBUG" not in done.stdout
 
 
-@pytest.mark.parametrize(
-    "address, view, is_noted",
-    [
-        ("download/<int:id>", "HttpResponse(id.file.read())", True),
-        ("media/<path:id>", "FileResponse(id)", False),
-    ],
-)
-def test_a_guard_at_another_address_than_the_uploads_is_warned_of(
-    ftweb, project, address, view, is_noted
-):
-    with (project / "club" / "settings.py").open("a") as settings:
-        settings.write("\nMEDIA_URL, MEDIA_ROOT = '/media/', BASE_DIR / 'media'\n")
-    with (project / "club" / "urls.py").open("a") as urls:
-        urls.write(f"\ndef show(request, id):\n    return {view}\n")
-        urls.write(f"urlpatterns.append(path({address!r}, show))\n")
-    done = ftweb("check", project)
-    assert done.returncode == 0, done.stderr
-    assert ("Anybody can fetch the uploads at /media/" in done.stdout) == is_noted
-
-
 @pytest.mark.parametrize("folder, is_noted", [("../data/media", True), ("media", False)])
 def test_uploads_outside_the_project_are_warned_of(ftweb, project, folder, is_noted):
     with (project / "club" / "settings.py").open("a") as settings:
@@ -107,21 +86,35 @@ def test_uploads_outside_the_project_are_warned_of(ftweb, project, folder, is_no
     assert ("MEDIA_ROOT is outside the project" in done.stdout) == is_noted
 
 
-def test_uploads_in_a_static_folder_are_warned_of(ftweb, project):
-    (project / "assets").mkdir()
-    (project / "assets" / "site.css").touch()
+@pytest.mark.parametrize(
+    "setting, route, is_noted",
+    [
+        ("", "download/<int:id>", True),
+        ("", "media/<path:name>", False),
+        ("FTWEB_PUBLIC_FOLDERS = []", "download/<int:id>", False),
+    ],
+)
+def test_uploads_that_nothing_serves_are_noted(ftweb, project, setting, route, is_noted):
     with (project / "club" / "settings.py").open("a") as settings:
-        settings.write("\nSTATICFILES_DIRS = [BASE_DIR / 'assets']\n")
-        settings.write("MEDIA_ROOT = BASE_DIR / 'assets' / 'up'\n")
-    assert "Anybody can fetch the uploads at /static/up/" in ftweb("check", project).stdout
-
-
-@pytest.mark.parametrize("debug", [True, False])
-def test_a_mounted_app_that_shows_its_tracebacks_is_warned_of(ftweb, make_app, debug):
-    mounting = f"from starlette.applications import Starlette\nserver.mount(Starlette({debug}))"
-    done = ftweb("check", make_app(GOOD_APP + mounting))
+        settings.write(f"\nMEDIA_URL, MEDIA_ROOT = '/media/', BASE_DIR / 'media'\n{setting}\n")
+    with (project / "club" / "urls.py").open("a") as urls:
+        urls.write(f"urlpatterns.append(path({route!r}, lambda request, **_: None))\n")
+    done = ftweb("check", project)
     assert done.returncode == 0, done.stderr
-    assert ("Note: The app has debug=True" in done.stdout) == debug
+    assert ("Nothing serves the uploads at /media/" in done.stdout) == is_noted
+
+
+@pytest.mark.parametrize(
+    "routes, is_noted",
+    [("[path('report', lambda request: None)]", True), ("static('media/')", False)],
+)
+def test_routes_that_need_debug_are_named(ftweb, project, routes, is_noted):
+    with (project / "club" / "urls.py").open("a") as urls:
+        urls.write("from django.conf import settings\nfrom django.conf.urls.static import static\n")
+        urls.write(f"if settings.DEBUG:\n    urlpatterns += {routes}\n")
+    done = ftweb("check", project)
+    assert done.returncode == 0, done.stderr
+    assert ("These routes give 404" in done.stdout) == is_noted
 
 
 @pytest.mark.parametrize(
@@ -132,3 +125,43 @@ def test_a_fault_in_the_search_for_mistakes_is_only_a_note(app, monkeypatch, fin
     monkeypatch.setattr(report, finder, lambda *_, **__: [][0])
     (note,) = report.notes(app, check_app(app), make_bundle(app))
     assert "could not look for every mistake: IndexError" in note
+
+
+NEEDS_MODULE = """
+from django.core import checks
+
+@checks.register
+def find_module(**_):
+    try:
+        import imaplib
+    except ImportError:
+        return [checks.Error("Cannot read mail.", id="club.E001")]
+    return []
+"""
+
+ASKS_FOR_MODULE = """
+import importlib.util
+from django.core import checks
+
+if not importlib.util.find_spec("imaplib"):
+    checks.register(lambda **_: [checks.Error("Cannot read mail.", id="club.E001")])
+"""
+
+
+@pytest.mark.parametrize("source", [NEEDS_MODULE, ASKS_FOR_MODULE], ids=["import", "find_spec"])
+def test_an_error_of_djangos_check_that_only_tabs_have_is_refused(ftweb, project, source):
+    with (project / "club" / "urls.py").open("a") as urls:
+        urls.write(source)
+    done = ftweb("check", project)
+    assert (done.returncode, done.stdout) == (1, "")
+    assert "Cannot read mail." in done.stderr
+    assert "--native" in done.stderr
+    with (project / "club" / "settings.py").open("a") as settings:
+        settings.write("\nSILENCED_SYSTEM_CHECKS = ['club.E001']\n")
+    assert "can be run" in ftweb("check", project).stdout
+
+
+def test_an_error_of_djangos_check_that_any_host_has_is_a_note(ftweb, project):
+    with (project / "club" / "urls.py").open("a") as urls:
+        urls.write(ASKS_FOR_MODULE.replace("imaplib", "nowhere"))
+    assert "Note: Django says: Cannot read mail." in ftweb("check", project).stdout

@@ -5,6 +5,8 @@ from __future__ import annotations
 import io
 import json
 import shutil
+import subprocess
+import sys
 import tarfile
 import zipfile
 from collections.abc import Callable
@@ -12,6 +14,8 @@ from pathlib import Path
 
 import pytest
 
+from ftweb.app.api.loader import HERE
+from ftweb.cli.checks.uv import UvError
 from tests.cli.conftest import GOOD_APP, Ftweb
 
 BACKEND = """
@@ -58,11 +62,11 @@ class Registry:
             wheel.writestr(f"{info}/WHEEL", f"Wheel-Version: 1.0\nTag: {tag}\n")
             wheel.writestr(f"{info}/RECORD", "")
 
-    def source(self, name: str, *, tag: str = "py3-none-any") -> None:
+    def source(self, name: str, *, tag: str = "py3-none-any", backend: str = BACKEND) -> None:
         """A package that has no wheel; building it gives one with this tag."""
         files = {
             "PKG-INFO": f"Metadata-Version: 2.2\nName: {name}\nVersion: 1\n",
-            "backend.py": BACKEND.format(name=name, tag=tag),
+            "backend.py": backend.format(name=name, tag=tag),
             "pyproject.toml": f'[project]\nname = "{name}"\nversion = "1"\n[build-system]\n'
             'requires = []\nbuild-backend = "backend"\nbackend-path = ["."]\n',
         }
@@ -102,6 +106,8 @@ def test_packages_for_tabs_are_installed_and_cached(
     assert json.loads(first.stdout)["packages"] == ["asked==1", "in-tabs==1"], first.stderr
     assert "requirements.txt" in first.stderr
     assert "://" not in (app / "requirements.lock").read_text()
+    (compiled,) = (app / ".ftweb").rglob("asked.*.pyc")
+    assert compiled.is_relative_to(app / ".ftweb" / HERE), "tabs have another Python"
 
     shutil.rmtree(registry.folder)
     again = ftweb("check", app, "--json", **registry.settings)
@@ -215,3 +221,46 @@ assert concurrent.futures.ThreadPoolExecutor().submit(len, kept.buffer).result()
     registry.wheel("threaded", source)
     done = ftweb("check", asks("threaded"), **registry.settings)
     assert done.returncode == 0, done.stderr
+
+
+@pytest.mark.parametrize(
+    "modes", [("--no-native",) * 2, ("--native",) * 2, ("--no-native", "--native")]
+)
+def test_only_a_requirement_whose_line_has_changed_is_resolved_anew(
+    ftweb: Ftweb, registry: Registry, asks: Callable[..., Path], modes: tuple[str, str]
+) -> None:
+    def resolve(requirements: str, mode: str) -> list[str]:
+        (app / "requirements.txt").write_text(requirements)
+        done = ftweb("check", app, mode, "--json", **registry.settings)
+        return [one for one in json.loads(done.stdout)["packages"] if "msgspec" not in one]
+
+    app = asks()
+    for name in ("freed", "inner", "same"):
+        registry.wheel(name, "", *["inner"] * (name == "same"))
+    registry.wheel("msgspec", version="99")
+    assert resolve("freed==1\ninner==1\nsame", modes[0]) == ["freed==1", "inner==1", "same==1"]
+    for name in ("freed", "inner", "same"):
+        registry.wheel(name, version="2")
+    assert resolve("Same  # as before\nfreed", modes[1]) == ["freed==2", "inner==2", "same==1"]
+
+
+def test_a_package_that_needs_a_module_of_an_older_python_is_to_be_updated(
+    ftweb: Ftweb, registry: Registry, asks: Callable[..., Path]
+) -> None:
+    registry.wheel("aged", "import distutils.version")
+    said = " ".join(ftweb("check", asks("aged"), **registry.settings).stderr.split())
+    assert "aged.py needs. Python itself no longer has it, so take a newer version" in said
+
+
+def test_only_the_last_exception_of_a_tools_traceback_is_shown() -> None:
+    script = """
+import socket
+try:
+    raise socket.gaierror("unknown name")
+except OSError as error:
+    raise ConnectionError("no index") from error
+"""
+    failed = subprocess.run(
+        [sys.executable, "-c", script], capture_output=True, text=True, check=False
+    )
+    assert UvError(failed.stderr).reason == "ConnectionError: no index"

@@ -73,6 +73,7 @@ def test_check_lists_every_file(ftweb, app_with_database):  # noqa: F811
         "notes.db.ftweb-outline": False,
         "pages/index.html": True,
         "pages/presenter.html": True,
+        "pages/rows.ftweb-unlisted": False,
         "part-of-app.txt": False,
         "store.py": False,
         "words.db": False,
@@ -89,13 +90,20 @@ def test_check_lists_every_file(ftweb, app_with_database):  # noqa: F811
     assert all(f"  {one['path']}" in text for one in found["sent"] + found["stays"])
 
 
-def test_a_file_that_is_sent_on_a_guess_is_named(ftweb, app):
-    with (app / "app.py").open("a") as source:
-        source.write("def read(name):\n    return open(f'{name}.sql').read()\n")
-    (app / "dump.sql").write_text("INSERT INTO users VALUES ('ada');")
-    assert (
-        "dump.sql looks like an SQL dump with rows, but phones get it" in ftweb("check", app).stdout
-    )
+def test_a_class_list_and_a_dump_among_the_pages_go_to_nobody(ftweb, app):
+    files = {"9a.csv": "Ada Alder", "dump.sql": "INSERT INTO users VALUES ('Ada Alder');"}
+    for name, text in files.items():
+        (app / "pages" / name).write_text(text)
+    assert ftweb("check", app, "--files").stdout.endswith("app needs:\n  pages/9a.csv\n")
+    info = ftweb.first_line(process := ftweb.start("run", app, "--json", *HERE))
+    for name in files:
+        answer = get(info, f"/{name}")
+        assert answer.status_code == 404
+        assert answer.text.strip().endswith(f"part-of-app.txt, in the app's folder: pages/{name}")
+    bundle = get(info, f"/ftweb/bundle/{make_bundle(app).sha256}.zip")
+    assert bundle.content.startswith(b"PK")
+    assert b"Ada Alder" not in bundle.content
+    assert "pages/9a.csv is not served" in ftweb.stop(process)[2]
 
 
 def test_dev_takes_its_own_data_for_no_save(ftweb, app):

@@ -16,10 +16,12 @@ import pytest
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.backups.backup import FORMAT
+from ftweb.bridge.data.checked import read_ledger
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.label import Label, save_label
 from ftweb.cli.commands import main
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
+from tests.cli.conftest import SECONDS
 from tests.lan.lan import check_possible
 from tests.versions.lessons import HANDOUT, Running, ask_quiz, upload
 from tests.versions.releases import ROOT, unpack
@@ -49,10 +51,13 @@ async def test_a_backup_taken_during_voting_is_good_on_another_laptop(ftweb, tmp
 
     async def vote(running, poll):
         while True:
+            ledger = read_ledger(running.data)
             async with running.student(os.urandom(16).hex()) as student:
                 for choice in "010101":
                     await student.send({"type": "vote", "poll_id": poll, "choice": choice})
                 acknowledged.append(student.device_id)
+            # The auditor has a low priority, and would get no core beside incessant votes.
+            await eventually(lambda old=ledger: read_ledger(running.data) != old, patience=SECONDS)
 
     async with voting(ftweb) as first, first.teacher() as teacher:
         manifest, poll = await upload(first), await ask_quiz(teacher)

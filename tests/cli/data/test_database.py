@@ -85,14 +85,17 @@ def test_what_a_program_adds_is_in_exports_backups_and_copies(ftweb, app):
 
 def test_an_import_keeps_a_copy_and_a_bad_one_changes_nothing(ftweb, app, tmp_path):
     ftweb("database", "import", make(tmp_path / "a.db", "a"), "--app", app)
-    said = ftweb("database", "import", make(tmp_path / "b.db", "b")).stderr
+    refused = ftweb("database", "import", make(tmp_path / "b.db", "b"))
+    assert (refused.returncode, exported(ftweb)) == (1, ["a"])
+    assert "other values: 1 in notes. Nothing was changed." in refused.stderr
+    said = ftweb("database", "import", tmp_path / "b.db", "--force").stderr
     (tmp_path / "empty").touch()
     for file, reason in (
         (tmp_path / "empty", "is empty"),
         (app / "app.py", "another kind of file"),
         (make(tmp_path / "c.db", "c", "c"), "UNIQUE constraint failed"),
     ):
-        done = ftweb("database", "import", file)
+        done = ftweb("database", "import", file, "--force")
         assert (done.returncode, reason in done.stderr) == (1, True), done.stderr
     assert exported(ftweb) == ["b"]
     ftweb("restore", said.partition("is kept in ")[2].rstrip(".\n"), "--force")
@@ -109,7 +112,8 @@ def test_an_import_ends_all_logins_and_a_program_none(ftweb, app, tmp_path):
     login = read_ancestry().latest
     assert login != FIRST_CONTENT
     assert read_ancestry().contains(FIRST_CONTENT)
-    assert ftweb("database", "import", make(tmp_path / "other.db", "other"), *where).returncode == 0
+    other = make(tmp_path / "other.db", "other")
+    assert ftweb("database", "import", other, *where, "--force").returncode == 0
     after = read_ancestry()
     assert [after.contains(one) for one in (FIRST_CONTENT, login, after.latest)] == [
         False,
@@ -169,9 +173,9 @@ def test_an_import_says_when_it_has_migrated_the_file(ftweb, app, tmp_path):
     (app / "store.py").write_text(MIGRATING.format(forward=RECORDS["django"][0]))
     run_sql(ftweb, app, "UPDATE notes SET stars = 5")
     assert read_stars(ftweb) == [5]
-    older = ftweb("database", "import", make(tmp_path / "older.db", "older"))
+    older = ftweb("database", "import", make(tmp_path / "older.db", "older"), "--force")
     assert (older.returncode, "migrations that the file lacked" in older.stderr) == (0, True)
-    current = ftweb("database", "import", "out.db")
+    current = ftweb("database", "import", "out.db", "--force")
     assert (current.returncode, "migrations that the file lacked" in current.stderr) == (0, False)
 
 

@@ -9,6 +9,7 @@ from ftweb.bridge.replica.bootstrap import NODES_FILE
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.cli.network import NetworkOptions
 from ftweb.cli.serve.empty_disk import refuse_second_history
+from ftweb.cli.sites import SITES_FILE
 from ftweb.errors import FtwebError
 from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from tests.cli.test_deploys import RUN, write_site
@@ -45,6 +46,7 @@ def test_data_that_was_joined_in_the_default_directory_is_pointed_out(ftweb):
     second = Site(ftweb, "bridge", first.info["presenter_url"])
     ftweb.until_it_says(second.process, "runs the app now")
     ftweb.stop(second.process)
+    (ftweb.home / SITES_FILE).unlink()  # the other machine has a checkout of its own
     refused = ftweb(*RUN, *HERE, "--port", "0")
     assert (refused.returncode, f"--data {second.info['data']}\n" in refused.stderr) == (1, True)
     assert Site(ftweb, *RUN, "--data", second.info["data"])("") == [1, 1]

@@ -82,9 +82,20 @@ def test_problems_are_reported_immediately_and_only_once() -> None:
 
 def test_a_machine_that_is_catching_up_is_not_told_to_go_on_alone():
     def list_lines(**more):
-        narrator = Narrator(now=0.0, continue_command="ftweb continue")
+        narrator = Narrator(now=0.0, continue_command="ftweb continue", is_native=True)
         return [line for now in (0, 60) for line in narrator.take({"quorum": False, **more}, now)]
 
     assert list_lines()[-1].endswith("ftweb continue")
     assert "presenter token has not been replaced" in list_lines()[-1]
     assert list_lines(catching_up=True) == []
+
+
+def test_one_of_two_machines_is_told_what_it_needs_even_without_a_native_host():
+    def list_lines(**more):
+        narrator = Narrator(now=0.0, continue_command="ftweb continue")
+        return [line for now in (0, 60) for line in narrator.take({"quorum": False, **more}, now)]
+
+    rule, step = list_lines(machines=2)
+    assert "stops while either is off" in rule
+    assert step.endswith("go on without it: ftweb continue")
+    assert list_lines() == []

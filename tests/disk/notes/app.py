@@ -9,7 +9,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 from starlette.applications import Starlette
-from starlette.responses import JSONResponse
+from starlette.responses import FileResponse, JSONResponse
 from starlette.routing import Route, WebSocketRoute
 
 import ftweb
@@ -23,7 +23,7 @@ shared.executescript("""
 other = sqlite3.connect(Path(__file__).with_name("notes.db"), autocommit=False)
 
 server = ftweb.init_server("tests", state={"count": 0})
-server.database("notes.db")
+server.database("notes.db", atomic_requests=True)
 server.folder("uploads")
 server.go, server.waiting = asyncio.Event(), 0
 left = []
@@ -85,6 +85,11 @@ async def route(request):
         return JSONResponse(str(error), 409)
 
 
+async def download(request):
+    await perform(["INSERT INTO notes (text) VALUES ('downloaded')", "commit"])
+    return FileResponse("uploads/file", headers={"etag": '"1"'})
+
+
 class Late:
     """As with FastAPI's dependencies, the last steps come after the response."""
 
@@ -110,7 +115,8 @@ async def lifespan(app):
 
 
 routes = [
-    Route("/steps", route, methods=["GET", "POST"]),
+    Route("/steps", route, methods=["GET", "POST", "PUT", "DELETE"]),
+    Route("/download", download),
     Route("/late", Late()),
     WebSocketRoute("/socket", socket),
 ]

@@ -14,7 +14,7 @@ from starlette.routing import Route, WebSocketRoute
 import ftweb
 
 server = ftweb.init_server("writers")
-server.database("notes.db")
+server.database("notes.db", atomic_requests=True)
 server.folder("files")
 
 

@@ -1,7 +1,7 @@
 """An operator who does to a shop whatever the manual allows, in an order that a seed decides.
 
-Run `python -m tests.simulation.site.administration FIRST LAST` for those seeds, or with one seed
-for its transcript.
+Run `python -m tests.simulation.site.administration MACHINES FIRST LAST` for those seeds, or with
+one seed for its transcript.
 """
 
 import logging
@@ -9,7 +9,7 @@ import random
 import shutil
 import sys
 from collections import Counter
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from functools import partial
 from unittest.mock import patch
@@ -58,7 +58,7 @@ class Operator:
         self._restored_at, self._restored = 0, set()
         """The last restore, and the rows that it has brought back."""
         self._was_whole = True
-        """Since all three machines last voted, no disk was lost and no epoch begun."""
+        """Since all machines last voted, no disk was lost and no epoch begun."""
         self._continued = self._choices = 0
 
     def work(self):
@@ -68,10 +68,13 @@ class Operator:
             (action,) = self.draw.choices(list(self._weights), list(self._weights.values()))
             getattr(self, action)()
             self.shop.pause(self.draw.choice((20.0, 300.0, 1_500.0, 4_000.0, 8_000.0)))
-            self._was_whole |= self.shop.is_whole()
+            if self.shop.is_whole():
+                self._was_whole, self.shop.survivor = True, None
         self._bring_all_back()
         self._count_rows()
         self._stop(self.draw.choice(self.shop.machines))
+        if len(self.shop.machines) == 2:
+            self.go_on_with(self._pick(lambda one: one.process.alive))
         self.shop.wait_for_order()
 
     def _tell(self, what, machine=None):
@@ -125,12 +128,13 @@ class Operator:
             machine.host.child.crash()
 
     def restart_all(self):
-        for machine in self.draw.sample(self.shop.machines, 3):
+        machines = self.shop.machines
+        for machine in self.draw.sample(machines, len(machines)):
             self._stop(machine)
             self.shop.pause(self.draw.choice((0.0, 2_000.0)))
         if self.draw.random() < 0.5:
             self.let_days_pass()
-        for machine in self.draw.sample(self.shop.machines, 3):
+        for machine in self.draw.sample(machines, len(machines)):
             self._start(machine)
             self.shop.pause(self.draw.choice((0.0, 1_000.0, 17_000.0)))
 
@@ -138,7 +142,7 @@ class Operator:
         machine = self._pick()
         self._tell("cut", machine)
         own = [cable for cable in self.shop.cables if machine in cable.ends]
-        for cable in self.draw.sample(own, self.draw.choice((1, 2, 2))):
+        for cable in self.draw.sample(own, min(len(own), self.draw.choice((1, 2, 2)))):
             cable.way.up.cut = cable.way.down.cut = True
 
     def repair(self):
@@ -165,7 +169,26 @@ class Operator:
         else:
             self._tell("empty disk", machine)
             machine.join(other)
-        self._start(machine)
+        if len(self.shop.machines) == 2:
+            if self.draw.random() < 0.5:
+                self._start(machine)
+            self.go_on_with(other)
+        if not machine.process.alive:
+            self._start(machine)
+
+    def go_on_with(self, survivor):
+        """Use `ftweb continue`, since the other of two is gone for good. That may cost no row."""
+        shop = self.shop
+        survivor.process.spare()
+        shop.pause(4_000.0)
+        self._tell("continue after a loss", survivor)
+        shop.survivor, shop.has_lost_machine = survivor, True
+
+        def has_gone_on():
+            survivor.process.do(survivor.relay.life.stop_waiting)
+            return survivor.relay.reach.has_quorum()
+
+        shop.wait("survivor that goes on", has_gone_on)
 
     # --- data and code ------------------------------------------------------------------------
 
@@ -330,32 +353,39 @@ def list_rows(machine):
     return [*machine.state["orders"], *admins]
 
 
-def run_seed(seed, *, narrate=None):
-    """Play one operator, and return what was counted. Raise `Violation` if a promise is broken."""
+@contextmanager
+def make_shop(seed, *, machines, narrate=None):
     world = World(seed, narrate=narrate)
     with ExitStack() as stack:
         root = stack.enter_context(surroundings(world, seed))
-        shop = Shop(world, root, compact_entries=random.Random(seed).choice((10, 60, 1_000)))
+        entries = random.Random(seed).choice((10, 60, 1_000))
+        shop = Shop(world, root, machines=machines, compact_entries=entries)
         stack.enter_context(patch.object(upgrade, "uses_disk", lambda app_dir: True))
         for module in (upgrade, edit):
             stand_in = partial(migrate, shop.failed_migrations)
             stack.enter_context(patch.object(module, "run_migrations", stand_in))
         for machine in shop.machines:
             stack.callback(machine.crash)
+        yield shop
+
+
+def run_seed(seed, *, machines, narrate=None):
+    """Play one operator, and return what was counted. Raise `Violation` if a promise is broken."""
+    with make_shop(seed, machines=machines, narrate=narrate) as shop:
         Operator(shop, seed).work()
-    return world.counts
+    return shop.world.counts
 
 
-def main(first, last=None):
+def main(machines, first, last=None):
     if last is None:
         logging.basicConfig(level=logging.INFO, stream=sys.stdout)
-        run_seed(int(first), narrate=print)
+        run_seed(int(first), machines=int(machines), narrate=print)
         return
     logging.disable()
     total = Counter()
     for seed in range(int(first), int(last) + 1):
         try:
-            total += run_seed(seed)
+            total += run_seed(seed, machines=int(machines))
         except Exception as error:
             total["violations"] += 1
             print(seed, type(error).__name__, error, flush=True)

@@ -1,4 +1,4 @@
-"""A shop on three machines, its visitors, and the record of what they were promised."""
+"""A shop on several machines, its visitors, and the record of what they were promised."""
 
 from collections import Counter
 from dataclasses import dataclass
@@ -79,7 +79,7 @@ class Visitor(Wire):
 
 
 class Shop:
-    def __init__(self, world, root, *, compact_entries):
+    def __init__(self, world, root, *, machines, compact_entries):
         self.world, self.root = world, root
         network, history = Network(world, Weather()), History()
         setting = Environment(
@@ -97,12 +97,16 @@ class Shop:
             liar=False,
             standbys=0,
         )
-        self.machines = [Machine(setting, number, root) for number in range(3)]
+        self.machines = [Machine(setting, number, root) for number in range(machines)]
         self.cables = [Cable(network, *ends) for ends in combinations(self.machines, 2)]
         self.receipts = {}
         self.failed_migrations = Counter()
         self.is_overruled = False
         """A person has restored a backup, or has let a machine go on alone."""
+        self.survivor = None
+        """The one of two machines that goes on alone until the other's disk is replaced."""
+        self.has_lost_machine = False
+        """Replies are provisional for an hour then, since that machine might return."""
         self._names = count(1)
         for machine in self.machines:
             machine.on_order = self._check_code
@@ -134,7 +138,7 @@ class Shop:
         self.wait("confirmed order", lambda: len(self.receipts) > before)
 
     def is_whole(self):
-        """Return whether all three machines run, vote, and know that."""
+        """Return whether all machines run, vote, and know that."""
         if not all(one.is_serving for one in self.machines):
             return False
         ids = {one.replica.node_id for one in self.machines}
@@ -190,8 +194,10 @@ class Shop:
         """Note a confirmed order. Its machine has just applied it."""
         voters = machine.replica.status.voters
         is_durable = machine.relay.life.is_site and not any("native" in one for one in voters)
-        has_majority = is_final and is_durable and len(voters) > 1
-        if not (has_majority or self.is_overruled):
+        is_shared = is_durable and len(voters) > 1
+        has_majority = is_final and is_shared
+        is_allowed = self.is_overruled or self.survivor or (is_shared and self.has_lost_machine)
+        if not (has_majority or is_allowed):
             raise Violation("majority", f"{machine.name} has confirmed {name} with {voters}")
         restored_at = machine.replica.machine.lineage.work.restored_at
         self.receipts.setdefault(name, Receipt(restored_at, has_majority))

@@ -22,14 +22,11 @@ from ftweb.limits import BUNDLE_BYTES
 
 
 class Claim(IntEnum):
-    """How plainly an app asks for a file, from the weakest way to the strongest."""
+    """How plainly an app's list asks for a file, from the weakest way to the strongest."""
 
     FOLDER = 1
-    """It reads or serves the file's folder."""
-    PATTERN = 2
-    """One of its patterns fits the file, or it lists the folder."""
-    NAME = 3
-    UNATTAINABLE = 4
+    NAME = 2
+    UNATTAINABLE = 3
     """No app has a use for a part of a data directory."""
 
 
@@ -50,12 +47,11 @@ FOLDER_EXPORT: Final = DataKind("an export of uploads", Claim.NAME)
 RESULTS: Final = DataKind("an export of results", Claim.NAME)
 TERM: Final = DataKind("a term file", Claim.NAME)
 PRESENTER_TOKEN: Final = DataKind("a file with the presenter token", Claim.NAME)
-LESSON: Final = DataKind("an export of a lesson", Claim.PATTERN)
-PRIVATE_KEY: Final = DataKind("a private key", Claim.PATTERN)
+LESSON: Final = DataKind("an export of a lesson")
+PRIVATE_KEY: Final = DataKind("a private key", Claim.NAME)
 DATABASE: Final = DataKind("a SQLite database")
 JOURNAL: Final = DataKind("a SQLite journal")
-SQL_DUMP: Final = DataKind("an SQL dump with rows")
-SEEDED_SCHEMA: Final = DataKind("an SQL schema with rows")
+SQL_DUMP: Final = DataKind("SQL with rows")
 DJANGO_DUMP: Final = DataKind("a dump of Django's rows")
 OPAQUE_ARCHIVE: Final = DataKind("an archive that ftweb cannot look into")
 
@@ -177,11 +173,6 @@ _DUMP_HEADER: Final = re.compile(
     rf"{_PRINTED}(?:PRAGMA foreign_keys=OFF;|BEGIN TRANSACTION;|/\*M?!\d|-- .*\b[Dd]ump\b)"
 )
 
-_SCHEMA_START: Final = re.compile(r"(?i)CREATE|DROP|PRAGMA foreign_keys\s*=\s*ON")
-
-_MAX_SEEDED_SCHEMA: Final = 16 * 1024
-"""In characters. Hardly anybody writes more rows by hand."""
-
 _MARKDOWN_MARK: Final = re.compile(rb"\n\[format\]: ftweb/lesson\s")
 """The line that ``static/src/questions/export/markdown.ts`` writes after the questions."""
 
@@ -285,12 +276,9 @@ def _recognise_plain(head: bytes, rest: IO[bytes]) -> DataKind | None:
     if "\0" in text[:512]:
         return PRESENTER_TOKEN if _has_presenter_token(head) else None
     whole = head + rest.read(BUNDLE_BYTES)  # rows may follow a long schema, and a token a long log
-    start = _skip_sql_comments(text)
-    is_dump = _DUMP_HEADER.match(text) is not None
-    is_sql = is_dump or _SQL_STATEMENT.match(text, start) is not None
+    is_sql = _DUMP_HEADER.match(text) or _SQL_STATEMENT.match(text, _skip_sql_comments(text))
     if is_sql and _SQL_ROW.search(whole.decode(encoding, "replace")):
-        is_schema = len(text) <= _MAX_SEEDED_SCHEMA and _SCHEMA_START.match(text, start)
-        return SEEDED_SCHEMA if is_schema and not is_dump else SQL_DUMP
+        return SQL_DUMP
     if text.startswith("#") and _MARKDOWN_MARK.search(whole):
         return LESSON
     found = next((kind for kind, pattern in _TEXTS if pattern.search(text)), None)

@@ -1,7 +1,7 @@
 """Picks the files below ``pages/`` that anybody may load.
 
 That folder may also be a Python package, such as a Django app called ``pages``. Tabs need its
-source, but it is no page.
+source, but it is no page. Python is served only if the app's list has its name.
 """
 
 from __future__ import annotations
@@ -10,9 +10,9 @@ from collections.abc import Mapping
 from pathlib import PurePosixPath
 from typing import Final
 
+from ftweb.app.disk.path_list import PART_OF_APP, STAND_IN, is_named, parse_paths
 from ftweb.app.disk.schema import OUTLINE
 from ftweb.app.web_app import WEB_APP_FILE
-from ftweb.bridge.base.selection.references import References
 
 PAGES: Final = "pages/"
 
@@ -24,15 +24,16 @@ def select_pages(contents: Mapping[str, bytes]) -> dict[str, bytes]:
     """Return a bundle's pages, by their paths from ``pages/``. A web app has none."""
     if WEB_APP_FILE in contents:
         return {}
-    names = [name for name in contents if name.startswith(PAGES) and not name.endswith(OUTLINE)]
-    packages = {PurePosixPath(name).parent for name in names if name.endswith("/__init__.py")}
-    has_python = any(name.endswith(".py") for name in names)
-    if has_python and References(contents, contents.__getitem__).imports("pages"):
-        packages.add(PurePosixPath(PAGES))  # it needs no __init__.py
+    listed = parse_paths(contents.get(PART_OF_APP, b""))
+    names = [one for one in contents if one.startswith(PAGES)]
+    names = [one for one in names if not one.endswith((OUTLINE, STAND_IN))]
+    modules = (one for one in names if one.endswith(".py") and not is_named(one, listed))
+    packages = {PurePosixPath(one).parent for one in modules}
     return {
         name.removeprefix(PAGES): contents[name]
         for name in names
-        if not _is_package_source(PurePosixPath(name), contents[name], packages)
+        if is_named(name, listed)
+        or not _is_package_source(PurePosixPath(name), contents[name], packages)
     }
 
 

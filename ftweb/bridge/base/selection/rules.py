@@ -1,18 +1,19 @@
-"""Decides which of an app's files are data that must stay on the laptop.
+"""Decides which of an app's files go to hosts, and which stay on the laptop.
 
 The first rule that applies to a file decides:
 
 1. What is ftweb's own always stays: a backup, the keys, the files of a data directory.
 2. What the app lists in :data:`PART_OF_APP` by its path is sent. A listed folder does not send what
    must be named, such as marks.
-3. If that list has the line :data:`ONLY`, what fits one of its patterns is sent unless it is data.
-   Nothing else is, and nothing is guessed.
-4. An app that keeps a database or a folder sends only the outlines of its SQLite files outside
-   ``pages/``.
-5. Other data (:mod:`.content`) is sent only if the app asks for it plainly enough
-   (:mod:`.references`). So is a stranger's file in a data directory. Modules and front pages need
-   no claim.
-6. Everything else is sent.
+3. Other data (:mod:`.content`) stays. Of its SQLite files outside ``pages/``, an app that keeps a
+   database or a folder sends the outlines, unless its list has the line :data:`ONLY`.
+4. What fits a pattern of the list is sent. In a folder that is served to anybody, a pattern that
+   ends in ``*`` fits only code, templates and pages (:mod:`.file_types`).
+5. Without the line :data:`ONLY`, all code, templates and pages are sent.
+6. Everything else stays.
+
+An app may still need a file that stays. Unless its list rules that out, hosts get a stand-in for
+it, which fails when it is read (:mod:`ftweb.app.disk.stand_ins`).
 
 The rules see only names and contents, so a second laptop can apply them to the bundle that it gets.
 Applied to their own result, they change nothing.
@@ -28,8 +29,8 @@ from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 from typing import IO, Final
 
-from ftweb.app.api.loader import APP_FILE, declares_disk
-from ftweb.app.disk.path_list import ONLY, PART_OF_APP, is_listed, parse_paths
+from ftweb.app.api.loader import APP_FILE, SITE, declares_disk
+from ftweb.app.disk.path_list import ONLY, PART_OF_APP, STAND_IN, is_listed, is_named, parse_paths
 from ftweb.app.disk.schema import OUTLINE
 from ftweb.app.disk.workspace import SIDE_FILES
 from ftweb.app.native_lock import NATIVE_LOCK
@@ -38,22 +39,25 @@ from ftweb.bridge.base.layout import find_row, is_half_written
 from ftweb.bridge.base.selection.content import (
     BACKUP_MARKER,
     DATABASE,
+    FOLDER_EXPORT,
     PRESENTER_TOKEN,
-    SEEDED_SCHEMA,
+    RESULTS,
+    TERM,
     Claim,
     DataKind,
     recognise,
 )
 from ftweb.bridge.base.selection.export_migration import is_unmarked_export
+from ftweb.bridge.base.selection.file_types import is_code_template_or_page, is_in_served_folder
 from ftweb.bridge.base.selection.pages import PAGES
-from ftweb.bridge.base.selection.references import Reference, References
 
 NOT_FOR_TABS: Final = "not-for-tabs.txt"
 
-PYTEST_SETTINGS: Final = "pytest.ini"
-
-ALWAYS_UNLISTED: Final = frozenset({"README.md", PYTEST_SETTINGS})
-"""Every template has them. They need not be listed, and nobody needs to be told that they stay."""
+_PROJECT_FILES: Final = re.compile(
+    r"(?i)(.*/)?(readme|licen[cs]e|copying|changelog|contributing)(\.(md|rst|txt))?|.*\.lock"
+    r"|(docker|make|pip|proc)file|(docker-)?compose\.ya?ml|pyproject\.toml|setup\.cfg"
+    r"|(pytest|tox)\.ini|package(-lock)?\.json|requirements.*\.txt"
+)
 
 DATA_DIRECTORY: Final = "a data directory of ftweb"
 
@@ -62,9 +66,10 @@ _ALWAYS_LISTED: Final = (APP_FILE, WEB_APP_FILE, NATIVE_LOCK, PART_OF_APP, NOT_F
 _SETTINGS: Final = DataKind("a file of environment variables", Claim.NAME)
 _CODE_SUFFIXES: Final = (".js", ".mjs")
 _LESSON: Final = DataKind("a lesson that may be an export")
-_STRANGER: Final = DataKind(f"a file in {DATA_DIRECTORY}", Claim.PATTERN)
-_SERVED_DATABASE: Final = DataKind(DATABASE.description, Claim.PATTERN)
-"""In the pages of an app that keeps a database, where it may well be an export of that one."""
+_STRANGER: Final = DataKind(f"a file in {DATA_DIRECTORY}")
+
+_WITHOUT_STAND_IN: Final = (FOLDER_EXPORT, RESULTS, TERM, _STRANGER)
+"""What ftweb itself saves. A stand-in would make the next start one of a changed app."""
 
 _MARKERS: Final = {
     "identity.json": re.compile(rb'"presenter_token"'),
@@ -95,19 +100,6 @@ class WithheldFile:
     """Whether :data:`PART_OF_APP` could send it."""
 
 
-@dataclass(frozen=True, slots=True)
-class AdmittedFile:
-    """A file that looks like data, and is sent because the app needs it."""
-
-    name: str
-    description: str
-    source: str
-    """The file that says so."""
-    claim: Claim
-    is_expected: bool = False
-    """Nobody needs to be told: it is listed, or a schema with seeds that Python names."""
-
-
 @dataclass(slots=True)
 class Selection:
     """What becomes of an app's files."""
@@ -116,9 +108,11 @@ class Selection:
     outlined: list[str] = field(default_factory=list)
     withheld: list[WithheldFile] = field(default_factory=list)
     unlisted: list[str] = field(default_factory=list)
-    """Ordinary files that stay because the app's list has the line :data:`ONLY`."""
-    admitted: list[AdmittedFile] = field(default_factory=list)
-    """Those of ``sent`` that look like data."""
+    """Files that stay although they do not look like data."""
+    stand_ins: list[str] = field(default_factory=list)
+    """Those of ``withheld`` and ``unlisted`` for which hosts get a stand-in."""
+    admitted: dict[str, str] = field(default_factory=dict)
+    """Those of ``sent`` that look like data, with what they look like."""
     kept_with_data: dict[str, str] = field(default_factory=dict)
     """What stays as a matter of course, and why: declared folders, and SQLite's working files."""
 
@@ -140,18 +134,25 @@ def select_files(
     for name in sorted(names):
         if folder := next((one for one in declared if one[-1] == "/" and name.startswith(one)), ""):
             selection.kept_with_data[folder] = "the first content of a folder that the app keeps"
+        elif name.endswith(STAND_IN):  # these files are those of a bundle
+            selection.stand_ins.append(name.removesuffix(STAND_IN))
         elif (entry := _find_data_entry(name, directories)) is not None:
             selection.withheld.append(WithheldFile(entry, DATA_DIRECTORY))
         else:
             kinds[name] = _recognise_file(name, directories, open_file)
     selection.withheld = list(dict.fromkeys(selection.withheld))
-    judge = _Judge(kinds, open_file, declared)
+    judge = _Judge(kinds, open_file)
     for name, kind in kinds.items():
         if kind is DATABASE and name in declared:
             selection.outlined.append(name)
         else:
             judge.place(name, kind, selection)
     return selection
+
+
+def is_project_file(name: str) -> bool:
+    """Return whether most projects have such a file, so that nobody need be told that it stays."""
+    return _PROJECT_FILES.fullmatch(name) is not None
 
 
 def find_data_directories(names: Collection[str], open_file: Opener) -> list[str]:
@@ -191,7 +192,7 @@ def _find_data_entry(name: str, directories: Collection[str]) -> str | None:
 
 
 def _recognise_file(name: str, directories: list[str], open_file: Opener) -> DataKind | None:
-    if name.endswith(OUTLINE) or name in (WEB_APP_FILE, NATIVE_LOCK):
+    if name.endswith(OUTLINE) or name.startswith(f"{SITE}/") or name in (WEB_APP_FILE, NATIVE_LOCK):
         return None
     path = PurePosixPath(name)
     with open_file(name) as file:
@@ -207,86 +208,73 @@ def _recognise_file(name: str, directories: list[str], open_file: Opener) -> Dat
     return kind or (_LESSON if is_export else None)
 
 
-def _is_code_with_token(name: str, kind: DataKind | None) -> bool:
-    """Return whether the token is in a file that is loaded without being named."""
-    is_front_page = name in (f"{PAGES}index.html", f"{PAGES}presenter.html")
-    return kind is PRESENTER_TOKEN and (is_front_page or name.endswith(".py"))
-
-
 class _Judge:
     """Applies the rules to the files that are not ftweb's by their place."""
 
-    def __init__(
-        self, kinds: dict[str, DataKind | None], open_file: Opener, declared: Collection[str]
-    ) -> None:
+    def __init__(self, kinds: dict[str, DataKind | None], open_file: Opener) -> None:
         def read(name: str) -> bytes:
+            if name not in kinds:
+                return b""
             with open_file(name) as file:
                 return file.read()
 
-        self._kinds = kinds
-        data = [
-            name for name, kind in kinds.items() if kind and not _is_code_with_token(name, kind)
-        ]
-        self._references = References(kinds, read, data)
-        self._listed = parse_paths(read(PART_OF_APP)) if PART_OF_APP in kinds else []
+        self._kinds, self._open_file = kinds, open_file
+        self._listed = parse_paths(read(PART_OF_APP))
+        self._patterns = [line.replace("[", "[[]") for line in self._listed if "*" in line]
         self._is_complete = ONLY in self._listed
-        self._declared_names = {PurePosixPath(name).name for name in declared}
-        source = read(APP_FILE) if APP_FILE in kinds else b""
         self._is_web_app = WEB_APP_FILE in kinds
-        self._has_disk = self._is_web_app or declares_disk(source.decode(errors="replace"))
+        self._has_disk = self._is_web_app or declares_disk(read(APP_FILE).decode(errors="replace"))
 
     def place(self, name: str, kind: DataKind | None, selection: Selection) -> None:
         """Add a file to the right part of the selection."""
         database = name.rpartition("-")[0] if name.endswith(SIDE_FILES) else ""
-        may_be_own = kind is DATABASE and self._has_disk
         if self._kinds.get(database) is not None:
             if database in selection.sent:  # it comes first in the alphabet
                 selection.sent.append(name)
             else:
                 selection.kept_with_data[name] = f"a working file of {database}"
-        elif kind is None:
-            (selection.sent if self._is_included(name) else selection.unlisted).append(name)
-        elif kind.needs is Claim.UNATTAINABLE:
-            selection.withheld.append(WithheldFile(name, kind.description))
-        elif use := self._find_in_list(name, kind) or self._find_in_app(name, kind):
+        elif kind is not None:
+            self._place_data(name, kind, selection)
+        elif self._is_included(name):
             selection.sent.append(name)
-            is_named_schema = kind is SEEDED_SCHEMA and use.claim is Claim.NAME
-            is_deliberate = use.claim > kind.needs or use.claim is Claim.NAME
-            is_expected = (is_deliberate and use.source == PART_OF_APP) or (
-                is_named_schema and use.source.endswith(".py")
-            )
-            selection.admitted.append(
-                AdmittedFile(name, kind.description, use.source, use.claim, is_expected)
-            )
-        elif may_be_own and not (self._is_complete or self._is_served(name)):
+        else:
+            selection.unlisted.append(name)
+            if not self._is_complete or self._find_patterns(name):
+                selection.stand_ins.append(name)
+
+    def _place_data(self, name: str, kind: DataKind, selection: Selection) -> None:
+        is_served = name.startswith(PAGES) and not self._is_web_app
+        claim = Claim.NAME if is_named(name, self._listed) else Claim.FOLDER
+        if kind.needs is Claim.UNATTAINABLE:
+            selection.withheld.append(WithheldFile(name, kind.description))
+        elif is_listed(name, self._listed) and claim >= kind.needs:
+            selection.sent.append(name)
+            selection.admitted[name] = kind.description
+        elif kind is DATABASE and self._has_disk and not (self._is_complete or is_served):
             selection.outlined.append(name)
         else:
             selection.withheld.append(WithheldFile(name, kind.description, may_be_listed=True))
+            if not (self._is_complete or kind in _WITHOUT_STAND_IN):
+                selection.stand_ins.append(name)
 
     def _is_included(self, name: str) -> bool:
-        """Return whether the app's list lets a file go that is no data."""
-        if not self._is_complete or name in _ALWAYS_LISTED or name.endswith(OUTLINE):
+        """Return whether a file that is no data is sent."""
+        is_ftwebs = name in _ALWAYS_LISTED or name.endswith(OUTLINE) or name.startswith(f"{SITE}/")
+        if is_ftwebs or is_listed(name, self._listed):
             return True
-        patterns = (line.replace("[", "[[]") for line in self._listed if "*" in line)
+        is_usual = is_code_template_or_page(name)
+        if patterns := self._find_patterns(name):
+            names_type = not all(pattern.endswith("*") for pattern in patterns)
+            if is_usual or names_type or not is_in_served_folder(name):
+                return True
+        return not self._is_complete and (is_usual or self._is_empty(name))
+
+    def _find_patterns(self, name: str) -> list[str]:
+        """Return the list's patterns that fit a file."""
         name = unicodedata.normalize("NFC", name)
-        return is_listed(name, self._listed) or any(fnmatchcase(name, one) for one in patterns)
+        return [pattern for pattern in self._patterns if fnmatchcase(name, pattern)]
 
-    def _is_served(self, name: str) -> bool:
-        return name.startswith(PAGES) and not self._is_web_app
-
-    def _find_in_list(self, name: str, kind: DataKind) -> Reference | None:
-        claim = Claim.NAME if unicodedata.normalize("NFC", name) in self._listed else Claim.PATTERN
-        is_enough = is_listed(name, self._listed) and claim >= kind.needs
-        return Reference(PART_OF_APP, claim) if is_enough else None
-
-    def _find_in_app(self, name: str, kind: DataKind) -> Reference | None:
-        if _is_code_with_token(name, kind):
-            return Reference("the app", Claim.PATTERN) if self._is_included(name) else None
-        if self._is_complete:
-            return None
-        if kind is DATABASE and self._has_disk:
-            if not self._is_served(name) or PurePosixPath(name).name in self._declared_names:
-                return None
-            kind = _SERVED_DATABASE
-        use = self._references.find(name)
-        return use if use is not None and use.claim >= kind.needs else None
+    def _is_empty(self, name: str) -> bool:
+        """Return whether a file has no content. It may be a database that has no tables yet."""
+        with self._open_file(name) as file:
+            return not file.read(1)

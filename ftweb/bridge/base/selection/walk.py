@@ -24,11 +24,13 @@ class Listing:
     files: dict[str, Path]
     skipped: dict[str, str]
     """Why each other file or folder is left out. A folder's name ends in a slash."""
+    empty_folders: list[str]
+    """Those that have nothing but what is left out, each with its slash."""
 
 
 def list_folder(root: Path) -> Listing:
     """List a folder by names alone. No file is opened."""
-    listing, resolved = Listing({}, {}), root.resolve()
+    listing, resolved = Listing({}, {}, []), root.resolve()
     not_sent = NOT_SENT if read_web_app(root) is None else NOT_SENT - _MAY_BE_MODULES
     for folder, directories, names in root.walk():
         for name in [*directories, *names]:
@@ -41,6 +43,10 @@ def list_folder(root: Path) -> Listing:
                     directories.remove(name)
             elif not is_folder:
                 listing.files[relative] = path
+        inside = folder.relative_to(root).as_posix()
+        has_files = any(f"{inside}/{name}" in listing.files for name in names)
+        if not (folder == root or directories or has_files):
+            listing.empty_folders.append(f"{inside}/")
     return listing
 
 

@@ -79,5 +79,5 @@ async def add_by_socket(websocket):
 app.routes.append(WebSocketRoute("/socket", add_by_socket))
 
 server = ftweb.init_server("todos")
-server.database("data/todos.db")
+server.database("data/todos.db", atomic_requests=True)
 server.mount(app)

@@ -10,6 +10,7 @@ MIDDLEWARE = ["django.middleware.common.CommonMiddleware", "club.urls.guard_minu
 ROOT_URLCONF = "club.urls"
 STATIC_URL, STATICFILES_DIRS = "/static/", [BASE_DIR / "assets", ("project", BASE_DIR)]
 MEDIA_URL, MEDIA_ROOT = "/media/", BASE_DIR / "assets" / "uploads"
+FTWEB_PUBLIC_FOLDERS = [MEDIA_ROOT / "avatars", "assets/uploads/minutes"]
 DATABASES = {
     "default": {"ENGINE": "django.db.backends.sqlite3", "NAME": BASE_DIR / "assets" / "memory.db"}
 }

@@ -1,0 +1,177 @@
+"""Finds the environment variables that a Python file reads, without running it."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+from string import Template
+from typing import Final
+
+from ftweb.cli.checks.python_source import PythonSource
+
+ENV_FILE: Final = ".env"
+"""Stands among the names for all that this file sets, as ``load_dotenv()`` reads it."""
+
+NAMED_FILE: Final = "./"
+"""Begins a name that is no variable's, but the path of such a file as the source spells it."""
+
+MAY_READ: Final = re.compile(rb"env|config|BaseSettings|expandvars")
+"""Every way to read a variable has one of these words."""
+
+_ENV_PATH: Final = re.compile(
+    r"(?!/)([\w.-]+/)*\.(env|flaskenv)([.-](?!example|sample|template|dist)[\w-]+)*"
+)
+
+_ENVIRON: Final = "os.environ"
+
+_READER: Final = re.compile(
+    r"(os\.)?getenv|os\.environ(\.get|\.setdefault)?|env(\.\w+)?|(decouple\.)?config"
+)
+"""The standard library's ways, and those of django-environ, environs and python-decouple."""
+
+_DEFAULT_NAMES: Final = {
+    **dict.fromkeys(("dj_database_url.config", "env.db", "env.db_url"), "DATABASE_URL"),
+    **{
+        f"env.{kind}{ending}": f"{kind.upper()}_URL"
+        for kind in ("cache", "channels", "email", "search")
+        for ending in ("", "_url")
+    },
+}
+"""The variables that dj-database-url and django-environ read when a call names none."""
+
+_LOADER: Final = re.compile(r"(.+\.)?(load_dotenv|dotenv_values|read_env)")
+
+
+def walk_app_code(node: ast.AST) -> Iterator[ast.AST]:
+    """Yield a node and all below it, except what runs only in a script."""
+    if isinstance(node, ast.If) and re.fullmatch("__name__ == .__main__.", ast.unparse(node.test)):
+        return
+    yield node
+    for child in ast.iter_child_nodes(node):
+        yield from walk_app_code(child)
+
+
+class VariableReads(PythonSource):
+    """The places where a file reads variables, by whatever names it has given to things."""
+
+    def __init__(self, tree: ast.Module) -> None:
+        super().__init__(tree)
+        self._tree = tree
+        self._functions = {one.name: one for one in tree.body if isinstance(one, ast.FunctionDef)}
+        self._texts: dict[str, str] = {}
+        """The names that are assigned a string."""
+        for node in self._nodes:
+            match node:
+                case ast.Assign([ast.Name(name)], value) | ast.AnnAssign(ast.Name(name), _, value):
+                    if isinstance(value, ast.Constant) and isinstance(value.value, str):
+                        self._texts[name] = value.value
+                    elif value and (meaning := self._name(value)).startswith("os."):
+                        self._imported[name] = meaning
+
+    def _name(self, node: ast.expr) -> str:
+        """Return the dotted name. A mapping that is made from the environment has its name."""
+        match node:
+            case ast.Call(ast.Attribute(original, "copy"), []) | ast.Call(
+                ast.Name("dict"), [original]
+            ) if self._name(original) == _ENVIRON:
+                return _ENVIRON
+            case ast.Dict(keys, values) if None in keys and _ENVIRON in map(self._name, values):
+                return _ENVIRON
+            case ast.BinOp(left, ast.BitOr(), right) if _ENVIRON in map(self._name, (left, right)):
+                return _ENVIRON
+        return super()._name(node).replace("os.environb", _ENVIRON)
+
+    def _read_text(self, node: ast.expr) -> str:
+        """Return the string that a literal or a constant's name stands for; otherwise nothing."""
+        match node:
+            case ast.Constant(str(text)):
+                return text
+            case ast.Constant(bytes(data)):
+                return data.decode(errors="replace")
+        return self._texts.get(node.id, "") if isinstance(node, ast.Name) else ""
+
+    def _is_reader(self, node: ast.expr) -> bool:
+        if isinstance(node, ast.Name) and node.id in self._functions:
+            return self._is_helper(self._functions[node.id])
+        # As it is spelled too, since `env` and `config` may come from the app's own settings.
+        return any(map(_READER.fullmatch, (self._name(node), ast.unparse(node))))
+
+    def _is_helper(self, function: ast.FunctionDef) -> bool:
+        """Whether a function passes its first argument to the environment's own readers."""
+        first = [one.arg for one in function.args.args[:1]]
+        for node in ast.walk(function):
+            match node:
+                case ast.Call(reader, [ast.Name(name), *_]) | ast.Subscript(reader, ast.Name(name)):
+                    if name in first and _READER.fullmatch(self._name(reader)):
+                        return True
+        return False
+
+    def find(self) -> Iterator[tuple[int, str]]:
+        """Yield each line that reads a variable, with its name. A name may end in ``*``."""
+        for node in walk_app_code(self._tree):
+            if isinstance(node, ast.ClassDef):
+                yield from _find_settings_fields(node)
+            elif isinstance(node, ast.expr):
+                yield from ((node.lineno, name) for name in self._list_names(node) if name)
+
+    def _list_names(self, node: ast.expr) -> Iterator[str]:
+        match node:
+            case ast.Call(func=ast.Attribute(attr="from_prefixed_env"), args=arguments):
+                yield f"{next(_list_strings(*arguments, *node.keywords), 'FLASK')}_*"
+            case ast.Call(func=reader) if _LOADER.fullmatch(self._name(reader)):
+                yield ENV_FILE
+                parts = [one for one in ast.walk(node) if isinstance(one, ast.Constant)]
+                parts.sort(key=lambda one: (one.lineno, one.col_offset))
+                if _ENV_PATH.fullmatch(path := "/".join(_list_strings(*parts))):
+                    yield NAMED_FILE + path  # as in BASE_DIR / "conf" / ".env"
+            case ast.Constant(str(path)) if _ENV_PATH.fullmatch(path):
+                yield NAMED_FILE + path
+            case ast.Call(reader, arguments, options) if self._name(reader) in _DEFAULT_NAMES:
+                given = [*arguments, *(one.value for one in options if one.arg in ("env", "var"))]
+                yield self._read_text(given[0]) if given else _DEFAULT_NAMES[self._name(reader)]
+            case ast.Call(reader, [template]) if self._name(reader) == "os.path.expandvars":
+                yield from Template(self._read_text(template)).get_identifiers()
+            case ast.Call(
+                ast.Attribute(ast.Attribute(attr="config"), "update" | "from_mapping"), [source]
+            ) if self._name(source) == _ENVIRON:
+                yield "SECRET_KEY"  # the setting that Flask itself must not lack
+            case ast.Call(ast.Attribute(ast.Name(), "startswith"), [prefix]):
+                if (text := self._read_text(prefix)) and self._is_in_scan(node):
+                    yield f"{text}*"
+            case (
+                ast.Call(func=reader, args=[name, *_])
+                | ast.Call(func=reader, keywords=[ast.keyword("key", name), *_])
+                | ast.Subscript(value=reader, slice=name, ctx=ast.Load())
+                | ast.Compare(name, [ast.In() | ast.NotIn()], [reader])
+            ) if (text := self._read_text(name)) and self._is_reader(reader):
+                yield text
+
+    def _is_in_scan(self, node: ast.AST) -> bool:
+        """Whether a node is in a loop or a comprehension over the environment."""
+        loops = (one for one in self._around(node) if isinstance(one, ast.For | ast.comprehension))
+        parts = (part for loop in loops for part in ast.walk(loop.iter))
+        return any(isinstance(one, ast.expr) and self._name(one) == _ENVIRON for one in parts)
+
+
+def _find_settings_fields(settings: ast.ClassDef) -> Iterator[tuple[int, str]]:
+    """Yield the variables of a class of pydantic-settings: ``secret_key: str = "dev"``."""
+    if not any("BaseSettings" in ast.unparse(base) for base in settings.bases):
+        return
+    options = dict(re.findall(r"(env_\w+)'?\s*[=:]\s*'(\w*)'", ast.unparse(settings)))
+    for field in settings.body:
+        if isinstance(field, ast.AnnAssign) and isinstance(field.target, ast.Name):
+            aliases = (
+                one.value
+                for one in ast.walk(field)
+                if isinstance(one, ast.keyword) and one.arg in ("alias", "validation_alias")
+            )
+            names = [*_list_strings(*aliases)] or [options.get("env_prefix", "") + field.target.id]
+            if delimiter := options.get("env_nested_delimiter"):
+                names += [f"{name}{delimiter}*" for name in names]
+            yield from ((field.lineno, name.upper()) for name in names)
+
+
+def _list_strings(*nodes: ast.AST) -> Iterator[str]:
+    constants = (one for node in nodes for one in ast.walk(node) if isinstance(one, ast.Constant))
+    return (one.value for one in constants if isinstance(one.value, str))
