@@ -7,6 +7,7 @@ translated in pages/words/presenter.
 from __future__ import annotations
 
 import datetime
+import math
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, NotRequired, TypedDict
@@ -16,6 +17,7 @@ import lessons
 import msgspec
 from people.matching import fold_name
 from people.roll import Roll, SchoolClass, get_roll, list_attendees
+from records.untying import untie_run
 from rules.kinds import WITH_OPTIONS
 
 from ftweb import Item, Part, PastRequest, Phrase
@@ -97,7 +99,7 @@ def _list_results(state: Any) -> list[Item]:
             label = RunLabel(
                 name=run["name"], title=run["title"], date=run["date"], students=students
             )
-            votes = {poll_id: poll["_of"] for poll_id, poll in run["polls"].items()}
+            votes = {poll_id: _list_votes(poll) for poll_id, poll in run["polls"].items()}
             found[run["id"]] = label, [run["name"], votes, run["names"].get("_amendments")]
     latest = sorted(found.items(), key=lambda pair: -(pair[1][0]["date"] or 0))
     return [
@@ -105,6 +107,11 @@ def _list_results(state: Any) -> list[Item]:
         Item(key=f"run {run_id} {label['date']}", text=_name_run(label), version=version)
         for run_id, (label, version) in latest
     ]
+
+
+def _list_votes(poll: Any) -> object:
+    """Return a poll's answers. Anonymous ones lack their keys, which a backup changes."""
+    return poll["_of"] if poll.get("named") else sorted(map(str, poll["_of"].values()))
 
 
 def _list_open_runs(state: Any) -> list[Run]:
@@ -148,6 +155,17 @@ def _list_lesson(state: Any, lesson_id: str) -> Iterator[Item]:
     if title or questions or handouts:
         text = _name_lesson(title)
         yield Item(key=f"lesson {lesson_id}", text=text, version=[title, questions, handouts])
+
+
+# --- backups --------------------------------------------------------------------------------
+
+
+def drop_transient(state: Any) -> None:
+    """Untie the anonymous ballots of every run that the state holds, as ending its class would."""
+    current = {"polls": state["polls"], "names": get_roll(state)}
+    waiting = [item["waiting"] for item in state["_archive"].values() if "waiting" in item]
+    for run in (current, *state["_paused"].values(), *waiting):
+        untie_run(run, math.inf)
 
 
 # --- verdicts -------------------------------------------------------------------------------

@@ -5,6 +5,8 @@
 2. The run's roll notes that in ``_own_devices``. The answers are in the state while the run is in
    progress, also after the work has ended, and again when the class goes on with it.
 3. ftweb enforces it while the state has ``_ftweb_hosting``. The teacher's switch is apart from it.
+4. A stored run with undated ballots does not say whether it was self-paced. If these are marked,
+   it counts as such when the class goes on with it.
 """
 
 from __future__ import annotations
@@ -16,7 +18,7 @@ from rules.kinds import BY_HAND
 
 
 def is_marked(poll: Any) -> bool:
-    """Return whether a poll's answers can earn marks, as in ``web/paced/state.ts``."""
+    """Return whether a poll's answers can earn marks, as in ``web/model/hosting.ts``."""
     is_written = poll["kind"] in BY_HAND and poll["named"] and poll.get("weight") != 0
     return bool("commitment" in poll or is_written)
 

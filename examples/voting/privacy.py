@@ -8,8 +8,8 @@
 3. Only questions that are added in the same request are shared later. A host that lies could have
    put another lesson's into the order.
 4. A message with a text for one of these places is declared with ``sealed=True``.
-5. While a run has seats, they say who gave an anonymous answer. So dated copies from then are
-   deleted once it has ended.
+5. The ballots of the run in progress belong to phones, whose students this or an earlier run may
+   name. So a backup unties them (``describing.py``), and dated copies go once the run has ended.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ def make_rule(lesson_id: str) -> dict[str, Any]:
     return {
         "places": list(PLACES),
         "except": {f"/lessons/{lesson_id}": True, _RUN_NAME: True},
-        "transient": "/lessons/*/names/_seats/*",
+        "transient": "/polls/*/_of/*",
     }
 
 

@@ -9,6 +9,10 @@ from serving import Tag, Title, server
 
 from ftweb import Refusal
 
+# The presenter's pages agree on a class that has yet to start (typed-elsewhere.tsx).
+server.live("typed_class", presenter=True, to="presenters")
+server.live("overruled_class", presenter=True, to="presenters")
+
 
 @server.on("start_run", presenter=True, sealed=True)
 def start_run(

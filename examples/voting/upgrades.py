@@ -86,5 +86,6 @@ def to_version_9(state: dict[str, Any]) -> None:
     """Put what students' phones must not get where it can be kept from them."""
     code_upgrade.move_codes_apart(state)
     privacy_upgrade.add_private_places(state)
+    privacy_upgrade.protect_stored_work(state)
     anonymity_upgrade.untie_stored_runs(state)
     counts_upgrade.withhold_stored_counts(state)

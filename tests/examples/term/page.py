@@ -1,11 +1,14 @@
 """The presenter's own modules under Node, connected to the app's real handlers."""
 
 import base64
+import functools
 import json
+import os
 import re
 import subprocess
 from contextlib import ExitStack
 
+from ftweb.app import load_app
 from ftweb.errors import RequestError
 from ftweb.files import describe
 from ftweb.testing import play
@@ -14,6 +17,12 @@ from tests.examples.conftest import EXAMPLES
 VOTING = EXAMPLES / "voting"
 VERSION = 9
 """That of the app's state."""
+
+
+@functools.cache
+def load_voting():
+    """Import the app once for all schools: that is a third of a test's time."""
+    return load_app(VOTING)
 
 
 def join_codes(roll):
@@ -46,12 +55,13 @@ class School(ExitStack):
         self._start(state, version)
 
     def _start(self, state, version):
-        self.room = self.enter_context(play(VOTING, state=state, version=version))
-        self.teacher, self._phones = self.room.join("teacher", presenter=True), {}
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "encoding": "utf-8"}
         command = ["node", self._script, self.key]
-        self._node = self.enter_context(subprocess.Popen(command, **pipes))
+        environment = os.environ | {"NODE_COMPILE_CACHE": str(self._script.parent)}
+        self._node = self.enter_context(subprocess.Popen(command, env=environment, **pipes))
         self.callback(self._node.kill)
+        self.room = self.enter_context(play(load_voting(), state=state, version=version))
+        self.teacher, self._phones = self.room.join("teacher", presenter=True), {}
         self._node.stdout.readline()
 
     def restart(self, state=None):

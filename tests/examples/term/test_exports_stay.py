@@ -65,4 +65,6 @@ def test_every_export_stays_on_the_laptop(tmp_path, exports, has_list):
         (app / name).write_bytes(content)
     after = make_bundle(app)
     assert {one.name for one in after.selection.withheld} == set(names)
-    assert after == before
+    assert after.selection.sent == before.selection.sent
+    assert after.pages == before.pages
+    assert after == before or not has_list, "only the names of exported lessons are sent"

@@ -12,6 +12,7 @@ import { untieRun } from "../rules/anonymity";
 import { joinCodes } from "../rules/codes";
 import { attendees } from "../rules/roll";
 import { detachRoll, upgradeRoll } from "../rules/roll-upgrade";
+import { needsOwnDevices } from "../model/hosting";
 import { connection, send, state } from "../model/server";
 import { readStoredFile } from "../model/stored-files";
 import { splitIntoParts, removeMine } from "./reopen-parts";
@@ -224,6 +225,7 @@ export async function reopenRun(run: ArchivedRun): Promise<void> {
   );
   const { corrections = {}, corrected_at = {} } = state.peek()._archive[run.id]?.about ?? {};
   const { _partial, ...saved } = run.names;
+  if (needsOwnDevices(run)) saved._own_devices = true;
   const names = Object.keys(corrections).reduce<Names>(
     (roll, id) => stampRoll(roll, [`key ${id}`], corrected_at[id]),
     saved,

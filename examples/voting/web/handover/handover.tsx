@@ -33,6 +33,7 @@ import {
 import { hasOpenItems, OpenItems } from "./open-items";
 import { isShuttingOut, scheduleCodeChange, scheduleList } from "./pending";
 import type { CodeChoice } from "./pending";
+import { confirmTypedElsewhere, isTypedElsewhere, shareTypedClass } from "./typed-elsewhere";
 import { adoptRun, askForIntent, hasPolls } from "./unstarted";
 import type { Intent } from "./unstarted";
 
@@ -151,17 +152,22 @@ export async function startClassNow(
 const hasOtherOwner = (): boolean =>
   runName.value !== "" || hasPolls(state.value) || followsOtherClass(unstartedClassName.value);
 
-/** Whether the next question might go to another class or column than the teacher means. */
-export const isClassInDoubt = (): boolean =>
+const isTypedInDoubt = (): boolean =>
   unstartedClassName.value !== "" &&
   (hasOtherOwner() || !!findEarlierColumn(unstartedClassName.value, runLesson.value));
+
+/** Whether the next question might go to another class or column than the teacher means. */
+export const isClassInDoubt = (): boolean => isTypedInDoubt() || isTypedElsewhere();
+
+/** Has the teacher's other pages ask too. Returns a function that stops this. */
+export const shareDoubt = (): (() => void) => shareTypedClass(isTypedInDoubt);
 
 /**
  * Asks whose lesson it is, if that is in doubt. Call it before asking the class anything. Resolves
  * to whether to go on, which a class that has yet to scan its code cannot.
  */
 export async function confirmClass(): Promise<boolean> {
-  if (!isClassInDoubt()) return true;
+  if (!isTypedInDoubt()) return !isTypedElsewhere() || confirmTypedElsewhere();
   const name = checkClassName(unstartedClassName.value);
   if (!hasOtherOwner()) return fileRunUnder(name);
   const goingOn: Intent[] = runName.value ? ["stay"] : ["file", "stay"];

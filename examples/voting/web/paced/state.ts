@@ -3,11 +3,12 @@
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
 import { isAwaited } from "../rules/earlier";
+import { isMarked } from "../model/hosting";
 import type { PollWithId } from "../model/polls";
 import { numberQuestions } from "../model/rounds";
 import { keptOpenId, students } from "../model/scene";
 import { lesson, send, state } from "../model/server";
-import { canBeMarkedByHand, wantsAnswer } from "../rules/generated";
+import { wantsAnswer } from "../rules/generated";
 import { showNotice } from "../ui/notice";
 import { listPacedSteps } from "../rules/paced";
 import { createPoll } from "../rules/serving";
@@ -24,15 +25,14 @@ export const flaggedIds = computed(() =>
 );
 export const steps = computed(() => listPacedSteps(state.value, lesson.value));
 
-/** Whether a step's answers can earn marks, as in hosting.py. */
+/** Whether a step's answers can earn marks. */
 export const hasMarkedStep = computed(() => {
   const now = state.value;
   const run = { lesson_id: now.lesson, polls: now.polls };
   return steps.value.some((id) => {
     const question = now._questions[id];
     if (!question) return false;
-    const poll = now.polls[id] ?? createPoll(now, run, id, question);
-    return !!poll.commitment || (canBeMarkedByHand(poll) && !!poll.named && poll.weight !== 0);
+    return isMarked(now.polls[id] ?? createPoll(now, run, id, question));
   });
 });
 

@@ -2,6 +2,7 @@
 
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { shareDoubt } from "../handover/handover";
 import { watchUnsent } from "../model/collecting";
 import { watchScene } from "../model/scene";
 import { watchPaced } from "../paced/state";
@@ -17,6 +18,7 @@ export function Present(): VNode {
   useLayoutEffect(watchScene, []);
   useLayoutEffect(watchPaced, []);
   useLayoutEffect(watchUnsent, []);
+  useLayoutEffect(shareDoubt, []);
   useLayoutEffect(watchPresenting, []);
   useLayoutEffect(() => watchClicker(document), []);
   return (

@@ -17,7 +17,8 @@ export async function pressStep(step: Step, byKey: boolean): Promise<void> {
   if (isClassInDoubt() && actions.value[step]?.messages.some(({ type }) => ASKING.has(type))) {
     isConfirming = true;
     // The dialog is on the main page, which the small window's user may not see.
-    stepError.value = t("notStarted", unstartedClassName.value);
+    const typed = unstartedClassName.value;
+    stepError.value = typed ? t("notStarted", typed) : t("typedElsewhere");
     const goesOn = await confirmClass().catch((error) => showNotice(explain(error)));
     [isConfirming, stepError.value] = [false, ""];
     if (!goesOn) return;

@@ -5,7 +5,7 @@ import { listRounds, wasGiven } from "/lib/marks.js";
 import { same } from "/lib/polls.js";
 import { loadClass } from "../classes/class-store";
 import { attendees } from "../rules/roll";
-import { isHostedByOtherTab } from "../model/hosting";
+import { isHostedByOtherTab, needsOwnDevices } from "../model/hosting";
 import { lesson, send, state } from "../model/server";
 import { fileArrivals } from "../model/stored-files";
 import { findSittings, foldColumn } from "./loading";
@@ -29,7 +29,7 @@ interface Sittings {
   folded: MarkedRun;
   before: Column;
   withToday: Column;
-  /** Whether one of them ran only on the teacher's devices (hosting.py). */
+  /** Whether the answers of one of them must stay off the students' phones. */
   needsOwnDevices: boolean;
 }
 
@@ -110,7 +110,7 @@ async function loadSittings(id: string, name: string): Promise<Sittings | null |
     folded,
     before: judgeColumn(earlier, group.list),
     withToday: judgeColumn([...earlier, today], group.list),
-    needsOwnDevices: all.slice(0, place).some(({ names }) => names._own_devices),
+    needsOwnDevices: all.slice(0, place).some(needsOwnDevices),
   };
 }
 

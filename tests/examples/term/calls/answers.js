@@ -4,7 +4,7 @@ import { rightAnswer } from "/lib/marks.js";
 import { readings } from "/lib/numbers.js";
 import { tallyAnswers } from "web/results/marks";
 import { listNearMisses } from "web/results/near-misses";
-import { readFiles } from "../../../../static/src/questions/read";
+import { loadQuestions } from "../questions.js";
 
 export default {
   rightAnswer,
@@ -12,7 +12,8 @@ export default {
   /** Returns what a phone sends for each text, or null if it asks for a number. */
   typeNumbers: (texts, unit) =>
     texts.map((text) => readings(text, unit)).map((all) => (all.length === 1 ? `${all}` : null)),
-  importText(text) {
+  async importText(text) {
+    const { readFiles } = await loadQuestions();
     const [report] = readFiles([{ name: "quiz.txt", bytes: new TextEncoder().encode(text) }]);
     return report.questions.map(({ draft }) => draft);
   },

@@ -2,11 +2,12 @@
 
 import { applyStrictDefaults } from "web/model/giveaway";
 import { FLAGS } from "../../../../static/src/questions/model";
-import { readFiles } from "../../../../static/src/questions/read";
+import { loadQuestions } from "../questions.js";
 
 export default {
   /** Returns the drafts, each with the codes of its flags. */
-  readQuestionFile(name, bytes) {
+  async readQuestionFile(name, bytes) {
+    const { readFiles } = await loadQuestions();
     const [report] = readFiles([{ name, bytes: Uint8Array.from(bytes) }]);
     return applyStrictDefaults(report).questions.map(({ draft, notes }) => ({
       ...draft,

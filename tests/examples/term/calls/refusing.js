@@ -12,8 +12,7 @@ import { loadMarkedRun } from "web/results/loading";
 import { tallyAnswers, tallyResults } from "web/results/marks";
 import { listNearMisses } from "web/results/near-misses";
 import { exportNotes } from "../../../../static/src/questions/export/moodle-warnings";
-import { WRITERS } from "../../../../static/src/questions/export/writers";
-import { readFiles } from "../../../../static/src/questions/read";
+import { loadQuestions } from "../questions.js";
 
 async function loadOffers(runId, id) {
   const run = await loadMarkedRun(runId);
@@ -63,7 +62,8 @@ export default {
   listNearRows: (poll) =>
     listNearMisses(poll, tallyAnswers(poll)).map((row) => [row.id, row.votes]),
   /** Returns the warnings of an export, and its questions as they are read back. */
-  exportAndRead(format, drafts) {
+  async exportAndRead(format, drafts) {
+    const { readFiles, WRITERS } = await loadQuestions();
     const bytes = new TextEncoder().encode(WRITERS[format]("Lesson", drafts));
     const [report] = readFiles([{ name: `lesson.${format}`, bytes }]);
     const notes = [...exportNotes(format, drafts), ...report.questions.flatMap((one) => one.notes)];

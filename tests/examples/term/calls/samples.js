@@ -1,6 +1,6 @@
 // What importing a file, and the buttons below its samples, call.
 
-import { readFiles } from "../../../../static/src/questions/read";
+import { loadQuestions } from "../questions.js";
 import { FLAGS, SKIPS } from "../../../../static/src/questions/model";
 import { addLessons } from "web/import/add-lessons";
 import { listSamples } from "web/import/samples";
@@ -17,6 +17,7 @@ const getRows = (at) => listSamples(listRows())[at].rows;
 export default {
   /** Imports a text, or a report as a reader would make it. */
   async importQuestions(given, name = "quiz.txt") {
+    const { readFiles } = await loadQuestions();
     const [report] =
       typeof given === "string" ? readFiles([{ name, bytes: Buffer.from(given) }]) : [given];
     outcomes.push(await addLessons(report, { FLAGS, SKIPS }, () => true));

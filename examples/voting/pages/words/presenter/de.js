@@ -896,6 +896,8 @@ kind: rating
   startAgain: "Neu starten …",
   startNoClass: "Ohne Klasse fehlt die Stunde im Halbjahr.",
   notStarted: "„{}“ ist noch nicht gestartet.",
+  typedElsewhere:
+    "Auf deinem anderen Gerät ist eine andere Klasse eingetragen, aber noch nicht gestartet. Starte sie zuerst dort, sonst bekommen die Handys der letzten Klasse diese Frage.",
   classNone: "Keine Klasse gestartet",
   intentFile: "Die laufende Stunde gehört zu „{}“",
   intentFileWhy: "Namen und Antworten bleiben.",

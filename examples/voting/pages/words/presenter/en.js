@@ -816,6 +816,8 @@ kind: rating
   startAgain: "Start again…",
   startNoClass: "Without a class, the lesson is in no term.",
   notStarted: "“{}” has not started yet.",
+  typedElsewhere:
+    "Another class is typed in on your other device, and has not started. Start it there first, or the last class’s phones get this question.",
   classNone: "No class started",
   intentFile: "The lesson in progress belongs to “{}”",
   intentFileWhy: "Its names and answers stay.",

@@ -891,6 +891,8 @@ kind: rating
   startAgain: "Empezar de nuevo…",
   startNoClass: "Sin una clase, la lección no cuenta en ningún trimestre.",
   notStarted: "«{}» aún no ha empezado.",
+  typedElsewhere:
+    "En tu otro dispositivo hay otra clase escrita que aún no ha empezado. Empiézala allí primero, o los teléfonos de la clase anterior recibirán esta pregunta.",
   classNone: "Ninguna clase empezada",
   intentFile: "La lección en curso es de «{}»",
   intentFileWhy: "Se conservan los nombres y las respuestas.",

@@ -896,6 +896,8 @@ kind: rating
   startAgain: "Recommencer…",
   startNoClass: "Sans classe, la leçon ne compte dans aucun trimestre.",
   notStarted: "La séance de « {} » n’a pas encore commencé.",
+  typedElsewhere:
+    "Une autre classe est saisie sur votre autre appareil, mais sa séance n’a pas commencé. Commencez-la d’abord là-bas, sinon les téléphones de la classe précédente recevront cette question.",
   classNone: "Aucune séance commencée",
   intentFile: "La leçon en cours est celle de « {} »",
   intentFileWhy: "Les noms et les réponses sont conservés.",
