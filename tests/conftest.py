@@ -71,18 +71,10 @@ def _closed_servers_drop_late_connections() -> Generator[None]:
 def _apps_are_compiled_and_compressed_once() -> Generator[None]:
     """Thousands of tests load the same app and serve the same pages. Both results depend on the
     bytes alone, so they are cached by these."""
-    compile_source = functools.lru_cache(500)(
-        lambda source, path: compile(source, path, "exec", dont_inherit=True)
-    )
-    original = SourceFileLoader.source_to_code
-
-    def source_to_code(loader, source, path, *more, **options):
-        if isinstance(source, bytes) and not (more or options):
-            return compile_source(source, path)
-        return original(loader, source, path, *more, **options)
-
+    # Whatever arguments this Python passes are part of the key, so no version bypasses the cache.
+    compile_source = functools.lru_cache(2000)(SourceFileLoader("", "").source_to_code)
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(SourceFileLoader, "source_to_code", source_to_code)
+        patch.setattr(SourceFileLoader, "source_to_code", staticmethod(compile_source))
         compress = functools.lru_cache(200)(gzip.compress)
         cached = SimpleNamespace(compress=compress, decompress=gzip.decompress)
         patch.setattr(assets, "gzip", cached)

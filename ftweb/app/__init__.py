@@ -23,6 +23,9 @@ Each part imports only from those below it:
 
 from __future__ import annotations
 
+# A process that only imports an app runs no request.
+__lazy_modules__ = ["ftweb.app.host.host"]
+
 from ftweb.app import commands
 from ftweb.app.api.loader import load_app
 from ftweb.app.api.messages import Source

@@ -25,6 +25,9 @@ module                      concept
 
 from __future__ import annotations
 
+# Auditors and native hosts need this package's sealing, but no connection.
+__lazy_modules__ = ["ftweb.client.connection", "ftweb.client.downloads", "ftweb.client.events"]
+
 import secrets
 from typing import TYPE_CHECKING
 

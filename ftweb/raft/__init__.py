@@ -109,6 +109,9 @@ Modules, in dependency order::
     node           one Raft node, behind the interface that drivers use
 """
 
+# A process that only imports an app needs the types, and no node.
+__lazy_modules__ = ["ftweb.raft.node", "ftweb.raft.ready"]
+
 from ftweb.raft.node import Node
 from ftweb.raft.ready import Ready
 from ftweb.raft.settings import Settings

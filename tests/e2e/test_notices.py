@@ -71,18 +71,24 @@ async def test_setting_results_aside_shows_one_notice(laptops):
         await expect(panel).to_be_hidden()
 
 
-@pytest.mark.parametrize(
-    "calls", ["connect('Physics', {words})", "connect({words})", "connect(); connect({words})"]
-)
-async def test_an_apps_words_reach_the_panel(laptops, calls):
+CALLS = ("connect('Physics', {words})", "connect({words})", "connect(); connect({words})")
+
+
+async def test_an_apps_words_reach_the_panel(laptops, subtests):
+    async with chromium() as browser:
+        for calls in CALLS:
+            with subtests.test(calls):
+                await show_own_words(browser, laptops, calls)
+
+
+async def show_own_words(browser, laptops, calls):
     html = f"""<!doctype html><html lang="de"><body><script type="module">
         import {{ connect }} from "/ftweb/client.js";
         const words = {{ "Choose which results to keep": "Welche bleiben?" }};
         {calls};
     </script>"""
     url = laptops.first.started.presenter_url
-    async with chromium() as browser:
-        page = await browser.new_page()
+    async with await browser.new_page() as page:
         own = f"{laptops.first.origin}/own.html"
         await page.route(own, lambda route: route.fulfill(body=html, content_type="text/html"))
         await page.goto(f"{own}#{url.partition('#')[2]}")

@@ -10,6 +10,7 @@ import importlib
 import pytest
 import pytest_asyncio
 
+from tests.e2e.term.buttons import ButtonLog
 from tests.e2e.term.school import open_school
 from tests.e2e.term.steps import Progress
 
@@ -31,7 +32,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 )
 async def progress(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("term")
-    async with open_school(folder, has_axe=request.param == "axe") as school:
+    async with open_school(folder, has_axe=request.param == "axe", buttons=ButtonLog()) as school:
         yield Progress(school)
 
 

@@ -92,7 +92,8 @@ def named(name: str) -> dict[str, Any]:
 
 
 @pytest.fixture
-async def hall(tmp_path: Path) -> AsyncIterator[Hall]:
+async def hall(tmp_path: Path, request: pytest.FixtureRequest) -> AsyncIterator[Hall]:
+    has_windows = request.node.get_closest_marker("full_chromium") is not None
     server = load_app(VOTING)
     config = BridgeConfig.create(
         name="classroom-vote", app_dir=VOTING, data_dir=tmp_path / "data", host="127.0.0.1",
@@ -105,7 +106,7 @@ async def hall(tmp_path: Path) -> AsyncIterator[Hall]:
     try:
         await (await bridge.tab(server, bridge.prover(presenter=True))).hosts()
         teacher = await bridge.join(bridge.prover(presenter=True))
-        async with chromium(has_windows=True) as browser:
+        async with chromium(has_windows=has_windows) as browser:
             made = Hall(bridge, teacher, browser, [])
             yield made
         assert made.errors == []
@@ -157,6 +158,7 @@ async def silence_advice(stage: Page) -> None:
     await stage.route("**/ftweb/advice", lambda route: route.fulfill(json={"causes": []}))
 
 
+@pytest.mark.full_chromium
 async def test_a_large_class(hall: Hall) -> None:
     stage, phone = await hall.open(presenter=True), await hall.open()
     await silence_advice(stage)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+# Only HTTPS needs these, and they would be an eighth of what an auditor imports.
+__lazy_modules__ = ["cryptography", "cryptography.hazmat.primitives.serialization"]
+
 import datetime
 import ssl
 from collections.abc import Sequence

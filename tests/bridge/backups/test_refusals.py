@@ -150,14 +150,15 @@ BAD_FILES = {
 }
 
 
-@pytest.mark.parametrize("name", BAD_FILES)
-async def test_a_bad_file_is_refused_with_its_cause(name, home, reader, tmp_path):
-    spoil, code, words = BAD_FILES[name]
-    content = spoil(await take_backup(home), tmp_path)
+async def test_a_bad_file_is_refused_with_its_cause(home, reader, tmp_path, subtests):
+    good = await take_backup(home)
     before = {path.name for path in home.config.data_dir.iterdir()} | {"copies"}
-    with refused(code, words):
-        await reader.open(content)
-    assert {path.name for path in home.config.data_dir.iterdir()} <= before
+    for name, (spoil, code, words) in BAD_FILES.items():
+        with subtests.test(name):
+            content = spoil(good, tmp_path)
+            with refused(code, words):
+                await reader.open(content)
+            assert {path.name for path in home.config.data_dir.iterdir()} <= before
 
 
 async def test_a_database_that_never_ends_is_given_up(home, reader, tmp_path, monkeypatch):

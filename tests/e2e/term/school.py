@@ -12,11 +12,10 @@ import pytest
 from playwright.async_api import Error, expect
 
 from ftweb.app.api.loader import load_app
-from ftweb.bridge.base.selection.content import Claim, DataKind, recognise
+from ftweb.bridge.base.selection.content import recognise
 from tests.e2e.accessibility import PHONE, check_page
 from tests.e2e.classroom import PATIENCE, VOTING
 from tests.e2e.light_pages import WITHOUT_CLICK_COVERS
-from tests.e2e.term.buttons import ButtonLog
 from tests.e2e.test_voting_stage import LAPTOP, named, send, vote, write
 from tests.e2e.test_voting_term import is_called, laptop
 from tests.e2e.uploads import make_upload
@@ -49,10 +48,12 @@ HOLD = """() => {
 
 
 @contextlib.asynccontextmanager
-async def open_school(folder, *, has_axe):
-    buttons, bridge = ButtonLog(), laptop(folder / "data", has_python=False)
-    app = await asyncio.to_thread(buttons.build_app, folder)
-    bridge.config = dataclasses.replace(bridge.config, app_dir=app)
+async def open_school(folder, *, has_axe, buttons=None):
+    """Yield a school whose teacher has her page open. A ``ButtonLog`` records what she presses."""
+    bridge = laptop(folder / "data", has_python=False)
+    if buttons:
+        app = await asyncio.to_thread(buttons.build_app, folder)
+        bridge.config = dataclasses.replace(bridge.config, app_dir=app)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
         async with chromium() as browser:
@@ -110,7 +111,8 @@ class School:
 
     async def open_presenter(self):
         page = await self.open_device(LAPTOP)
-        await self.buttons.watch(page.context)
+        if self.buttons:
+            await self.buttons.watch(page.context)
         await page.add_init_script(WITHOUT_ADVICE)
         await page.goto(self.bridge.started.presenter_url)
         await page.get_by_test_id("to-start").wait_for()
@@ -207,8 +209,7 @@ class School:
             await self.press(handle, within=within)
         saved = await asyncio.to_thread((await (await download.value).path()).read_bytes)
         # The term presses every button, so a new kind of export cannot pass this unseen.
-        kind = recognise(io.BytesIO(saved)) or DataKind("an ordinary file")
-        assert kind.needs > Claim.FOLDER, f"Phones would get what {handle} saves."
+        assert recognise(io.BytesIO(saved)), f"A line with * would send what {handle} saves."
         return saved
 
     async def save_csv(self, handle, within=None):
