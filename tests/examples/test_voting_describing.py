@@ -2,7 +2,6 @@
 
 import copy
 import functools
-import importlib.util
 import io
 import re
 import zipfile
@@ -35,14 +34,6 @@ def save(room):
     machine = Machine()
     machine.state, machine.version = copy.deepcopy(room.state), read_version()
     return machine
-
-
-def load_describing(monkeypatch):
-    monkeypatch.syspath_prepend(VOTING)
-    spec = importlib.util.spec_from_file_location("describing", VOTING / "describing.py")
-    describing = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(describing)
-    return describing
 
 
 def prepare(room, title, **question):

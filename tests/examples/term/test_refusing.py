@@ -6,6 +6,7 @@ import itertools
 
 import pytest
 
+from ftweb.app import load_app
 from tests.examples.term.laptops import Laptop
 from tests.examples.term.packing import unpack
 from tests.examples.term.page import VOTING
@@ -260,8 +261,8 @@ def test_gift_says_what_it_cannot_hold_and_accepts_nothing_that_is_refused(schoo
     ]
 
 
-def test_python_and_javascript_mark_alike(school, monkeypatch):
-    monkeypatch.syspath_prepend(str(VOTING))
+def test_python_and_javascript_mark_alike(school):
+    load_app(VOTING)
     compute_credit = importlib.import_module("rules.marking").compute_credit
     cases = []
     for kind, texts in [

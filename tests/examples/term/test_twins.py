@@ -6,11 +6,11 @@
 import copy
 import importlib
 import random
-import sys
 
 import pytest
 
 from ftweb import Refusal
+from ftweb.app import load_app
 from tests.examples.term.inputs import (
     INPUTS,
     NAMES,
@@ -29,17 +29,13 @@ STUDENTS = ["s1", "s2", "s3", "s4"]
 @pytest.fixture(scope="module")
 def server():
     """Returns a member of the server's modules, such as ``people.roll.make_id``."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.syspath_prepend(VOTING)
+    load_app(VOTING)  # an earlier test may have left a release's modules under the same names
 
-        def find(path):
-            module, _, name = path.rpartition(".")
-            return getattr(importlib.import_module(module), name)
+    def find(path):
+        module, _, name = path.rpartition(".")
+        return getattr(importlib.import_module(module), name)
 
-        yield find
-    for name, module in list(sys.modules.items()):
-        if str(vars(module).get("__file__")).startswith(str(VOTING)):
-            del sys.modules[name]
+    return find
 
 
 @pytest.fixture(scope="module")
