@@ -80,13 +80,15 @@ class Board:
         await until(self._published)
 
     async def _published(self) -> bool:
+        if not (await self.state()).startswith("published"):
+            return False  # the page may still have an earlier server
         self.port = int(
             await self.page.evaluate(
                 "typeof server === 'object' && server ? Number(new URL(server.origin).port) : 0"
             )
             or 0
         )
-        return (await self.state()).startswith("published") and self.port > 0
+        return self.port > 0
 
     async def curl(self, *words: str) -> tuple[int, str]:
         base = f"http://{self.address}:{self.port}"
@@ -119,9 +121,28 @@ async def _shows(board: Board, text: str) -> bool:
     return await board.state() == text
 
 
-async def test_pages_and_messages_over_http(board: Board) -> None:
+async def test_a_server_answers_until_it_is_closed_or_its_page_ends(board: Board) -> None:
+    """The steps share a server, since each announcement of its name takes two seconds."""
     await board.publish()
     assert await board.state() == "published Message board at /board"
+    again = "navigator.publishServer('Message board').then(() => 'yes', error => error.name)"
+    assert await board.page.evaluate(again) == "InvalidStateError", "a name is published once"
+    await check_pages_and_messages(board)
+    await check_a_websocket_both_ways(board)
+
+    await board.page.evaluate("server.close()")
+    await until(lambda: _shows(board, "closed"))
+    await board.publish()
+    assert await board.curl("URL/later") == (0, "after a while")
+    await board.page.goto("about:blank")
+
+    async def gone() -> bool:
+        return (await board.curl("-m", "2", "URL/"))[0] == 7
+
+    await until(gone)
+
+
+async def check_pages_and_messages(board: Board) -> None:
     said = await board.curl("-i", "-d", "hello <b>", "URL/messages")
     assert said[1].startswith("HTTP/1.1 201")
     assert re.search("(?mi)^x-board: 1\r?$", said[1])
@@ -140,13 +161,13 @@ async def test_pages_and_messages_over_http(board: Board) -> None:
     assert (await board.curl("-I", "URL/"))[1].startswith("HTTP/1.1 404")  # its own answer to HEAD
 
 
-async def test_a_websocket_both_ways(board: Board) -> None:
-    await board.publish()
+async def check_a_websocket_both_ways(board: Board) -> None:
+    earlier = await board.page.locator("#messages li").count()
     socket = await board.socket("/live")
     assert socket.subprotocol == "board"
-    assert json.loads(await socket.recv()) == {"welcome": 0}
+    assert json.loads(await socket.recv()) == {"welcome": earlier}
     await socket.send("héllo")
-    assert json.loads(await socket.recv()) == {"text": "héllo", "count": 1}
+    assert json.loads(await socket.recv()) == {"text": "héllo", "count": earlier + 1}
     await socket.send("leave")
     with pytest.raises(ConnectionClosed) as closed:
         await socket.recv()
@@ -158,24 +179,6 @@ async def test_a_websocket_both_ways(board: Board) -> None:
     with pytest.raises(InvalidStatus):
         await board.socket("/wrong")
     assert await board.state() == "refused: InvalidAccessError"
-
-
-async def test_a_name_is_published_once(board: Board) -> None:
-    await board.publish()
-    again = await board.page.evaluate(
-        "navigator.publishServer('Message board').then(() => 'yes', error => error.name)"
-    )
-    assert again == "InvalidStateError"
-
-
-async def test_the_server_ends_with_its_page(board: Board) -> None:
-    await board.publish()
-    await board.page.goto("about:blank")
-
-    async def gone() -> bool:
-        return (await board.curl("-m", "2", "URL/"))[0] == 7
-
-    await until(gone)
 
 
 @pytest.mark.release(part="http")
@@ -311,10 +314,3 @@ async def test_firefox_on_another_host_uses_it(setting: Setting, board: Board) -
         assert heard == ["board", welcome, said, 3001, "you asked"]
     finally:
         await firefox.stop()
-
-
-async def test_the_page_is_notified_when_its_server_closes(board: Board) -> None:
-    await board.publish()
-    await board.page.evaluate("server.close()")
-    await until(lambda: _shows(board, "closed"))
-    await board.publish()
