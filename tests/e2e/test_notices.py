@@ -17,6 +17,8 @@ from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.controls import check_controls, check_uncovered
 from tests.lan.diagnosis import chromium
 
+CALLS = ("connect('Physics', {words})", "connect({words})", "connect(); connect({words})")
+
 
 @pytest.fixture
 async def laptops(tmp_path, monkeypatch):
@@ -40,12 +42,15 @@ async def laptops(tmp_path, monkeypatch):
         await made.stop()
 
 
-async def test_a_teacher_chooses_and_opens_the_other_results(laptops):
+async def test_a_teacher_chooses_and_opens_the_other_results(laptops, subtests):
     token = laptops.first.config.identity.presenter_token
     presenter = Presenter(origin=laptops.first.origin, token=token)
     await join(presenter, await ask(presenter), laptops.second.config.data_dir)
     async with chromium() as browser:
         await read_in_german(browser, laptops.first.started.presenter_url)
+        for calls in CALLS:
+            with subtests.test("an app's words reach the panel", calls=calls):
+                await show_own_words(browser, laptops, calls)
         page = await browser.new_page()
         await page.goto(laptops.first.started.presenter_url)
         await look_at(page, await choose(page))
@@ -71,14 +76,11 @@ async def test_setting_results_aside_shows_one_notice(laptops):
         await expect(panel).to_be_hidden()
 
 
-CALLS = ("connect('Physics', {words})", "connect({words})", "connect(); connect({words})")
-
-
-async def test_an_apps_words_reach_the_panel(laptops, subtests):
-    async with chromium() as browser:
-        for calls in CALLS:
-            with subtests.test(calls):
-                await show_own_words(browser, laptops, calls)
+async def open_reader(browser, **options):
+    """Open a page that never loads Python, which it does not need to show a notice."""
+    page = await browser.new_page(**options)
+    await page.context.route("**/standby.js", lambda _: None)
+    return page
 
 
 async def show_own_words(browser, laptops, calls):
@@ -88,7 +90,7 @@ async def show_own_words(browser, laptops, calls):
         {calls};
     </script>"""
     url = laptops.first.started.presenter_url
-    async with await browser.new_page() as page:
+    async with await open_reader(browser) as page:
         own = f"{laptops.first.origin}/own.html"
         await page.route(own, lambda route: route.fulfill(body=html, content_type="text/html"))
         await page.goto(f"{own}#{url.partition('#')[2]}")
@@ -121,7 +123,7 @@ async def choose(page):
 
 
 async def read_in_german(browser, url):
-    page = await browser.new_page(locale="de")
+    page = await open_reader(browser, locale="de")
     await page.goto(url)
     panel = page.locator("ftweb-notices details")
     await expect(panel).to_contain_text("2 Teilnehmende", timeout=30_000)
