@@ -1,5 +1,7 @@
 """The baseline's programs and every release's data, in a real browser with today's bridge."""
 
+import asyncio
+import contextlib
 import json
 import shutil
 
@@ -58,14 +60,20 @@ async def launched():
         yield browser
 
 
-@pytest_asyncio.fixture(loop_scope="module")
-async def profile(launched):
-    """A browser profile whose pages must raise no error."""
+@contextlib.asynccontextmanager
+async def open_profile(browser):
+    """Yield a browser profile whose pages must raise no error."""
     errors = []
-    async with await launched.new_context(**term.TEACHER_SETTINGS) as context:
+    async with await browser.new_context(**term.TEACHER_SETTINGS) as context:
         context.on("weberror", lambda event: errors.append(event.error))
         yield context
     assert errors == []
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def profile(launched):
+    async with open_profile(launched) as context:
+        yield context
 
 
 async def visit(profile, url):
@@ -190,9 +198,26 @@ async def check_imports(bridge, page):
     assert json.loads(reports) == recorded
 
 
-@pytest.mark.parametrize("release", [release for release, app in APPS if app == "flask"])
-async def test_saved_accounts_rows_and_uploads_are_served(profile, release, tmp_path):
-    app, data = prepare_app("flask", tmp_path), unpack_data(release, "flask", tmp_path)
+async def test_saved_accounts_rows_and_uploads_are_served(launched, tmp_path):
+    releases = [release for release, app in APPS if app == "flask"]
+    assert releases
+    cores = asyncio.Semaphore(2)  # a site with its one tab keeps only one of them busy
+
+    async def check(release):
+        try:
+            async with cores, open_profile(launched) as profile:
+                await check_saved_site(profile, release, tmp_path / release)
+        except Exception as error:
+            error.add_note(f"The data is that of {release}.")
+            raise
+
+    async with asyncio.TaskGroup() as checks:
+        for release in releases:
+            checks.create_task(check(release))
+
+
+async def check_saved_site(profile, release, folder):
+    app, data = prepare_app("flask", folder), unpack_data(release, "flask", folder)
     async with running(app, data) as bridge, bridge.browser() as http:
         page = await visit(profile, bridge.banner["presenter_url"])
         await page.wait_for_function("() => globalThis.ftweb?.status().hosting")
