@@ -13,6 +13,7 @@ import pytest_asyncio
 from tests.e2e.term.buttons import ButtonLog
 from tests.e2e.term.school import open_school
 from tests.e2e.term.steps import Progress
+from tests.lan.diagnosis import chromium
 
 NAMES = (
     *("editing", "importing", "reviewing", "sampling", "slides", "presenting", "pacing"),
@@ -31,8 +32,11 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
     params=["quick", pytest.param("axe", marks=pytest.mark.release(part="apps"))],
 )
 async def progress(request, tmp_path_factory):
-    folder = tmp_path_factory.mktemp("term")
-    async with open_school(folder, has_axe=request.param == "axe", buttons=ButtonLog()) as school:
+    folder, has_axe = tmp_path_factory.mktemp("term"), request.param == "axe"
+    async with (
+        chromium() as browser,
+        open_school(browser, folder, has_axe=has_axe, buttons=ButtonLog()) as school,
+    ):
         yield Progress(school)
 
 

@@ -8,12 +8,16 @@ from playwright.async_api import expect
 
 from tests.bridge.test_auditing import teach
 from tests.e2e.accessibility import PHONE, check_page
-from tests.e2e.test_voting_term import Term, laptop
-from tests.e2e.test_voting_two_laptops import FORCES, laptops  # noqa: F401
+from tests.e2e.shared_browser import ON_SHARED_LOOP, shared_chromium
+from tests.e2e.test_voting_term import open_term
+from tests.e2e.test_voting_two_laptops import FORCES, laptops
 from tests.e2e.uploads import make_upload
 from tests.examples.liars import change_a_ballot
 from tests.examples.term.packing import encode, pack, unpack
-from tests.lan.diagnosis import chromium
+
+__all__ = ["laptops", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 CHECKED = "Checked by this laptop"
 AWAY = "Not checked yet: the laptop is away"
@@ -44,7 +48,7 @@ async def add_instead(one, name, content):
 
 
 @pytest.mark.release(part="apps")
-async def test_a_checked_lesson_stays_so_on_another_laptop(laptops):  # noqa: F811
+async def test_a_checked_lesson_stays_so_on_another_laptop(laptops):
     home, school = laptops
     await school.import_lesson(make_upload("forces.md", FORCES))
     await school.teach("9a", Zoe="1", Ben="0")
@@ -75,27 +79,21 @@ async def test_a_checked_lesson_stays_so_on_another_laptop(laptops):  # noqa: F8
     await expect_verdict(school, AWAY)
 
 
-async def test_the_teacher_takes_the_results_of_the_signed_answers(tmp_path, monkeypatch):
-    monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
-    async with chromium() as browser:
-        term = Term(browser, laptop(tmp_path / "data", audits=True, has_python=False))
-        try:
-            await term.bridge.start()
-            await teach(term.bridge, change_a_ballot)
-            await term.next_week()
-            await expect_verdict(term, "Differs from the signed answers")
-            votes = term.get("results").locator("tbody td:first-of-type")
-            await expect(votes).to_have_text(["2", "0"])
-            notice = term.teacher.locator("ftweb-notices")
-            await expect(notice.get_by_text("Results differ from the signed")).to_be_visible()
-            await expect(notice.get_by_text("the phone of Ada")).to_be_hidden()
-            await notice.locator("summary").click()
-            await expect(notice.get_by_text("the phone of Ada")).to_be_visible()
-            await check_page(term.teacher, "difference", PHONE)
-            for label in ("Take these results", "Yes, take these"):
-                await notice.get_by_role("button", name=label).click()
-            await expect(term.get("check")).to_contain_text("counted again")
-            await expect(votes).to_have_text(["1", "1"])
-        finally:
-            await term.bridge.stop()
-    assert term.errors == []
+async def test_the_teacher_takes_the_results_of_the_signed_answers(shared_chromium, tmp_path):
+    async with open_term(shared_chromium, tmp_path / "data", audits=True) as term:
+        await term.bridge.start()
+        await teach(term.bridge, change_a_ballot)
+        await term.next_week()
+        await expect_verdict(term, "Differs from the signed answers")
+        votes = term.get("results").locator("tbody td:first-of-type")
+        await expect(votes).to_have_text(["2", "0"])
+        notice = term.teacher.locator("ftweb-notices")
+        await expect(notice.get_by_text("Results differ from the signed")).to_be_visible()
+        await expect(notice.get_by_text("the phone of Ada")).to_be_hidden()
+        await notice.locator("summary").click()
+        await expect(notice.get_by_text("the phone of Ada")).to_be_visible()
+        await check_page(term.teacher, "difference", PHONE)
+        for label in ("Take these results", "Yes, take these"):
+            await notice.get_by_role("button", name=label).click()
+        await expect(term.get("check")).to_contain_text("counted again")
+        await expect(votes).to_have_text(["1", "1"])

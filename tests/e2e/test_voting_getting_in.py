@@ -5,9 +5,13 @@ import asyncio
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import check_page
+from tests.e2e.shared_browser import ON_SHARED_LOOP, shared_chromium
 from tests.e2e.test_voting_stage import SHORT_PHONE, option, write
-from tests.e2e.test_voting_term import Term, answer, is_called, laptop
-from tests.lan.diagnosis import chromium
+from tests.e2e.test_voting_term import answer, is_called, open_term
+
+__all__ = ["shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 LESSON = b"""# Forces
 
@@ -25,20 +29,14 @@ ALL_TEXT = """() => [document.body.textContent, JSON.stringify(localStorage),
     ...[...document.querySelectorAll("input")].map(input => input.value)].join()"""
 
 
-async def test_a_class_gets_in(tmp_path, monkeypatch):
-    monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
-    async with chromium() as browser:
-        term = Term(browser, laptop(tmp_path / "data", has_python=False))
-        try:
-            await teach_first_week(term)
-            await term.start("9a")
-            tablet = await hand_over_tablet(term)
-            await join_on_new_phones(term, tablet)
-            await settle_doubts(term)
-            await require_codes(term)
-        finally:
-            await term.bridge.stop()
-    assert term.errors == []
+async def test_a_class_gets_in(shared_chromium, tmp_path):
+    async with open_term(shared_chromium, tmp_path / "data") as term:
+        await teach_first_week(term)
+        await term.start("9a")
+        tablet = await hand_over_tablet(term)
+        await join_on_new_phones(term, tablet)
+        await settle_doubts(term)
+        await require_codes(term)
 
 
 async def teach_first_week(term):

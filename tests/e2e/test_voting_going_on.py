@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from playwright.async_api import Page, expect
 
 from tests.e2e.accessibility import PHONE
-from tests.e2e.term.school import School, open_school
+from tests.e2e.shared_browser import ON_SHARED_LOOP, shared_chromium
+from tests.e2e.term.school import School, school
 from tests.e2e.term.standings import expect_in_grid, expect_listed
 from tests.e2e.test_voting_stage import option, write
 from tests.e2e.test_voting_term import answer, is_called
+
+__all__ = ["school", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 WAVES = """# Waves
 
@@ -58,15 +61,14 @@ ALL_TEXT = """() => [document.body.textContent,
     ...[...document.querySelectorAll("input, textarea")].map(field => field.value)].join()"""
 
 
-async def test_a_class_goes_on_with_a_test_that_was_cut_short(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=False) as school:
-        await work_until_the_bell(school)
-        await go_on(school)
-        await school.forget_phones()
-        await finish_as_ben(school)
-        await check_last_screen(school, await finish_as_ada(school))
-        await check_term(school)
-        await school.check_errors()
+async def test_a_class_goes_on_with_a_test_that_was_cut_short(school: School) -> None:
+    await work_until_the_bell(school)
+    await go_on(school)
+    await school.forget_phones()
+    await finish_as_ben(school)
+    await check_last_screen(school, await finish_as_ada(school))
+    await check_term(school)
+    await school.check_errors()
 
 
 async def work_until_the_bell(school: School) -> None:
@@ -150,25 +152,24 @@ async def check_term(school: School) -> None:
     await expect(table.locator("td:nth-of-type(5)")).to_have_text(["3/3", "1/3"])
 
 
-async def test_her_own_phone_shows_what_she_gave_and_what_it_is_worth(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=False) as school:
-        await school.create_class("9a", "Ada")
-        await school.import_lesson(PLANETS)
-        await school.start_class("9a")
-        await school.confirm("today-paced")
-        phone = await school.open_phone("Ada")
-        order = await answer_every_kind(school, phone)
-        await come_back(school, phone)
-        await finish_the_draft(school, phone)
-        await look_at_earlier_answers(school, phone, order)
-        await school.confirm("end-paced")
-        await expect(phone.get_by_test_id("my-mark")).to_have_text("3 of 6")
-        verdicts = ("Wrong", "Correct!", "Wrong", "Correct!", "Correct!", "No answer")
-        await expect_listed(phone, *verdicts)
-        await school.check_access("earlier-verdicts", PHONE, page=phone)
-        await come_back(school, phone)
-        await answer_what_was_shown(school, phone)
-        await school.check_errors()
+async def test_her_own_phone_shows_what_she_gave_and_what_it_is_worth(school: School) -> None:
+    await school.create_class("9a", "Ada")
+    await school.import_lesson(PLANETS)
+    await school.start_class("9a")
+    await school.confirm("today-paced")
+    phone = await school.open_phone("Ada")
+    order = await answer_every_kind(school, phone)
+    await come_back(school, phone)
+    await finish_the_draft(school, phone)
+    await look_at_earlier_answers(school, phone, order)
+    await school.confirm("end-paced")
+    await expect(phone.get_by_test_id("my-mark")).to_have_text("3 of 6")
+    verdicts = ("Wrong", "Correct!", "Wrong", "Correct!", "Correct!", "No answer")
+    await expect_listed(phone, *verdicts)
+    await school.check_access("earlier-verdicts", PHONE, page=phone)
+    await come_back(school, phone)
+    await answer_what_was_shown(school, phone)
+    await school.check_errors()
 
 
 async def send_and_go_on(school: School, phone: Page) -> None:
@@ -254,16 +255,15 @@ async def answer_what_was_shown(school: School, phone: Page) -> None:
     await expect(school.get("term-table").locator("td:nth-of-type(5)")).to_have_text("3/6")
 
 
-async def test_pairs_that_she_left_open_at_next_are_finished_another_day(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=False) as school:
-        await school.create_class("9a", "Ada")
-        await school.import_lesson(PLANETS)
-        await school.start_class("9a")
-        await school.confirm("today-paced")
-        phone = await school.open_phone("Ada")
-        await school.press("paced-next", within=phone)
-        await phone.get_by_label("Titan", exact=True).select_option(label="Saturn")
-        await school.press("paced-next", within=phone)
-        await expect(phone.get_by_test_id("poll-question")).to_contain_text("How many moons")
-        await come_back(school, phone)
-        await expect_in_grid(school, "Ada", "none", "draft", *["none"] * 4)
+async def test_pairs_that_she_left_open_at_next_are_finished_another_day(school: School) -> None:
+    await school.create_class("9a", "Ada")
+    await school.import_lesson(PLANETS)
+    await school.start_class("9a")
+    await school.confirm("today-paced")
+    phone = await school.open_phone("Ada")
+    await school.press("paced-next", within=phone)
+    await phone.get_by_label("Titan", exact=True).select_option(label="Saturn")
+    await school.press("paced-next", within=phone)
+    await expect(phone.get_by_test_id("poll-question")).to_contain_text("How many moons")
+    await come_back(school, phone)
+    await expect_in_grid(school, "Ada", "none", "draft", *["none"] * 4)

@@ -1,82 +1,81 @@
 """Names that wait for the teacher, phones that she has removed, and those of an ended class."""
 
-from pathlib import Path
-
 from playwright.async_api import expect
 
-from tests.e2e.term.school import PHONE, School, open_school
+from tests.e2e.shared_browser import ON_SHARED_LOOP, shared_chromium
+from tests.e2e.term.school import PHONE, School, school
 from tests.e2e.test_voting_stage import KEY, PLANETS, named, send, write
 from tests.e2e.test_voting_term import answer, is_called
+
+__all__ = ["school", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 NAMES = "c.state.lessons[c.state.lesson].names"
 REMOVE = "id => import('/ftweb/door.js').then(door => door.remove(c, id))"
 
 
-async def test_a_mark_is_its_students_own(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=False) as school:
-        poll_id = await begin_second_lesson(school, "Ada", "Ben", "Cem")
-        await school.do("open_poll", poll_id=poll_id)
-        await remove_phones(school, poll_id)
-        await allow_names(school, poll_id)
-        await end_class(school)
-        await school.check_errors()
+async def test_a_mark_is_its_students_own(school: School) -> None:
+    poll_id = await begin_second_lesson(school, "Ada", "Ben", "Cem")
+    await school.do("open_poll", poll_id=poll_id)
+    await remove_phones(school, poll_id)
+    await allow_names(school, poll_id)
+    await end_class(school)
+    await school.check_errors()
 
 
-async def test_a_student_works_at_her_own_pace_while_her_name_waits(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=False) as school:
-        poll_id = await begin_second_lesson(school, "Ada")
-        await school.do("start_paced")
-        await write(phone := await school.open_phone(), "name", "Ada")
-        await answer((phone, "1"))
-        await school.check_access("name-waits-paced", PHONE, page=phone, always=True)
-        await expect(school.page.get_by_text("Finished: 1 of 1").first).to_be_attached()
-        await school.press("allow-claim")
-        await is_called(phone, "Ada")
-        assert await school.read(f"Object.values(c.state.polls['{poll_id}']._of)") == ["1"]
-        await school.check_errors()
+async def test_a_student_works_at_her_own_pace_while_her_name_waits(school: School) -> None:
+    poll_id = await begin_second_lesson(school, "Ada")
+    await school.do("start_paced")
+    await write(phone := await school.open_phone(), "name", "Ada")
+    await answer((phone, "1"))
+    await school.check_access("name-waits-paced", PHONE, page=phone, always=True)
+    await expect(school.page.get_by_text("Finished: 1 of 1").first).to_be_attached()
+    await school.press("allow-claim")
+    await is_called(phone, "Ada")
+    assert await school.read(f"Object.values(c.state.polls['{poll_id}']._of)") == ["1"]
+    await school.check_errors()
 
 
-async def test_a_tablet_shows_no_mark_in_the_next_lesson(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=False) as school:
-        await school.begin_lesson("Planets")
-        await school.create_class("9a", "Ada", "Ben")
-        await school.start_class("9a")
-        tablet = await school.open_phone("Ada")
-        poll_id = await school.ask("single", "Which has no field?", *PLANETS, key=KEY)
+async def test_a_tablet_shows_no_mark_in_the_next_lesson(school: School) -> None:
+    await school.begin_lesson("Planets")
+    await school.create_class("9a", "Ada", "Ben")
+    await school.start_class("9a")
+    tablet = await school.open_phone("Ada")
+    poll_id = await school.ask("single", "Which has no field?", *PLANETS, key=KEY)
+    await school.end_class()
+    await school.start_class("9a")
+    await tablet.get_by_text("Not me").click()
+    await write(tablet, "name", "Ben")
+    await is_called(tablet, "Ben")
+    await school.do("open_poll", poll_id=poll_id)
+    await answer((tablet, "1"))
+    await school.do("reveal", poll_id=poll_id, key=KEY)
+    await school.end_class()
+    await expect(tablet.get_by_test_id("my-mark")).to_have_text("1 of 1")
+    await school.start_class("9a")
+    await expect(tablet.get_by_test_id("name")).to_be_visible()
+    await expect(tablet.get_by_test_id("my-mark")).to_have_count(0)
+    await school.check_errors()
+
+
+async def test_a_tablet_that_has_been_in_another_class_asks_who_has_it(school: School) -> None:
+    await school.begin_lesson("Planets")
+    for name in ("9a", "9b"):
+        await school.create_class(name, "Ada", "Ben")
+    tablet = await school.open_device(PHONE)
+    # Ada is in both classes, so the tablet stays hers until Ben has had it.
+    turns = [("9a", "Ada"), ("9b", "Ada"), ("9a", None), ("9b", None)]
+    for name, typed in [*turns, ("9c", "Ben"), ("9a", "Ada")]:
+        await tablet.goto("about:blank")
+        await school.start_class(name)
+        await tablet.goto(await school.read("c.joinUrl"))
+        if typed:
+            await write(tablet, "name", typed)
+        await is_called(tablet, typed or "Ada")
+        await school.ask("single", "Which has no field?", *PLANETS)
         await school.end_class()
-        await school.start_class("9a")
-        await tablet.get_by_text("Not me").click()
-        await write(tablet, "name", "Ben")
-        await is_called(tablet, "Ben")
-        await school.do("open_poll", poll_id=poll_id)
-        await answer((tablet, "1"))
-        await school.do("reveal", poll_id=poll_id, key=KEY)
-        await school.end_class()
-        await expect(tablet.get_by_test_id("my-mark")).to_have_text("1 of 1")
-        await school.start_class("9a")
-        await expect(tablet.get_by_test_id("name")).to_be_visible()
-        await expect(tablet.get_by_test_id("my-mark")).to_have_count(0)
-        await school.check_errors()
-
-
-async def test_a_tablet_that_has_been_in_another_class_asks_who_has_it(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=False) as school:
-        await school.begin_lesson("Planets")
-        for name in ("9a", "9b"):
-            await school.create_class(name, "Ada", "Ben")
-        tablet = await school.open_device(PHONE)
-        # Ada is in both classes, so the tablet stays hers until Ben has had it.
-        turns = [("9a", "Ada"), ("9b", "Ada"), ("9a", None), ("9b", None)]
-        for name, typed in [*turns, ("9c", "Ben"), ("9a", "Ada")]:
-            await tablet.goto("about:blank")
-            await school.start_class(name)
-            await tablet.goto(await school.read("c.joinUrl"))
-            if typed:
-                await write(tablet, "name", typed)
-            await is_called(tablet, typed or "Ada")
-            await school.ask("single", "Which has no field?", *PLANETS)
-            await school.end_class()
-        await school.check_errors()
+    await school.check_errors()
 
 
 async def begin_second_lesson(school: School, *students: str) -> str:

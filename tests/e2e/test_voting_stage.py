@@ -6,6 +6,7 @@ The bridge and the crowd run in this process, which costs far less than a classr
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import hashlib
 import re
 import secrets
@@ -44,8 +45,7 @@ class Hall:
         context = await self.browser.new_context(
             viewport=PROJECTOR if presenter else PHONE, locale=locale
         )
-        if presenter:
-            await context.add_init_script(WITHOUT_CLICK_COVERS)
+        await context.add_init_script(WITHOUT_CLICK_COVERS)
         page = await context.new_page()
         page.on("pageerror", lambda error: self.errors.append(str(error.stack)))
         identity = self.bridge.config.identity
@@ -91,27 +91,41 @@ def named(name: str) -> dict[str, Any]:
     return {"type": "set_name", "name": name}
 
 
-@pytest.fixture
-async def hall(tmp_path: Path, request: pytest.FixtureRequest) -> AsyncIterator[Hall]:
-    has_windows = request.node.get_closest_marker("full_chromium") is not None
-    server = load_app(VOTING)
+async def close_profiles(browser: Browser) -> None:
+    for context in browser.contexts:
+        await context.close()
+
+
+@contextlib.asynccontextmanager
+async def open_hall(
+    browser: Browser, folder: Path, app_dir: Path = VOTING, *, audits: bool = False
+) -> AsyncIterator[Hall]:
+    """Run the app on the data in ``folder``, if there is any. No page may raise an error."""
+    server, runtime = load_app(app_dir), folder / "runtime"
+    if not runtime.exists():
+        copy_runtime_without_python(runtime)
     config = BridgeConfig.create(
-        name="classroom-vote", app_dir=VOTING, data_dir=tmp_path / "data", host="127.0.0.1",
+        name="classroom-vote", app_dir=app_dir, data_dir=folder / "data", host="127.0.0.1",
         port=0, mdns=False, settings=QUICK, initial_state=server.initial_state, standbys=1,
-        version=server.version, on_quorum_loss="continue",
-        runtime_dir=copy_runtime_without_python(tmp_path / "runtime"),
+        version=server.version, on_quorum_loss="continue", audits=audits, runtime_dir=runtime,
     )  # fmt: skip
     bridge = Bridge(config)
     await bridge.start()
     try:
         await (await bridge.tab(server, bridge.prover(presenter=True))).hosts()
-        teacher = await bridge.join(bridge.prover(presenter=True))
-        async with chromium(has_windows=has_windows) as browser:
-            made = Hall(bridge, teacher, browser, [])
-            yield made
+        made = Hall(bridge, await bridge.join(bridge.prover(presenter=True)), browser, [])
+        yield made
+        await close_profiles(browser)  # before the bridge stops under their downloads
         assert made.errors == []
     finally:
         await bridge.stop()
+
+
+@pytest.fixture
+async def hall(tmp_path: Path, request: pytest.FixtureRequest) -> AsyncIterator[Hall]:
+    has_windows = request.node.get_closest_marker("full_chromium") is not None
+    async with chromium(has_windows=has_windows) as browser, open_hall(browser, tmp_path) as made:
+        yield made
 
 
 def option(page: Page, option_id: str) -> Any:

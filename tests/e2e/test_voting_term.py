@@ -1,12 +1,14 @@
 """Three weeks with two classes, by the pages alone. Each week the laptop starts anew."""
 
 import asyncio
+import contextlib
 import csv
 import dataclasses
 import io
 import time
 
 import openpyxl
+import pytest
 from playwright.async_api import expect
 
 from ftweb.app.api.loader import load_app
@@ -14,9 +16,13 @@ from ftweb.bridge import BridgeConfig
 from tests.bridge.conftest import QUICK, Bridge
 from tests.e2e.accessibility import check_page
 from tests.e2e.classroom import VOTING
-from tests.e2e.light_pages import copy_runtime_without_python
+from tests.e2e.light_pages import DIST, WITHOUT_CLICK_COVERS, copy_runtime_without_python
+from tests.e2e.shared_browser import ON_SHARED_LOOP, shared_chromium
 from tests.e2e.test_voting_stage import LAPTOP, SHORT_PHONE, option, write
-from tests.lan.diagnosis import chromium
+
+__all__ = ["shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 LESSON = b"""# Forces
 
@@ -49,6 +55,7 @@ class Term:
     async def open(self, who, url, **options):
         if who not in self.devices:
             self.devices[who] = await self.browser.new_context(**options)
+            await self.devices[who].add_init_script(WITHOUT_CLICK_COVERS)
         page = await self.devices[who].new_page()
         page.on("pageerror", lambda error: self.errors.append(error.stack))
         await page.goto(url)
@@ -114,20 +121,41 @@ async def is_called(page, name):
     await expect(page.get_by_test_id("my-name")).to_have_text(name)
 
 
-async def test_three_weeks_with_two_classes(tmp_path, monkeypatch):
-    monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
-    async with chromium() as browser:
-        term, real = Term(browser, laptop(tmp_path)), time.time
-        monkeypatch.setattr(time, "time", lambda: real() + term.weeks * 7 * 24 * 3600)
+@contextlib.asynccontextmanager
+async def open_term(browser, folder, *, audits=False, kind=Term):
+    """Yield a term whose laptop is still off. Its pages load no Python, and may raise no error."""
+    term = kind(browser, laptop(folder, audits, has_python=False))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
         try:
-            code = await first_week(term)
-            await second_week(term)
-            await third_week(term, code)
-            await mark(term)
-            await further_lessons(term)
+            yield term
         finally:
             await term.bridge.stop()
     assert term.errors == []
+
+
+@contextlib.asynccontextmanager
+async def serve_python(term):
+    """Have the laptop serve the whole runtime, if it starts within the block."""
+    bridge, light = term.bridge, term.bridge.config.runtime_dir
+    bridge.config = dataclasses.replace(bridge.config, runtime_dir=DIST)
+    # Both runtimes have the same addresses, which are cached for a year.
+    session = await term.teacher.context.new_cdp_session(term.teacher)
+    await session.send("Network.clearBrowserCache")
+    yield
+    bridge.config = dataclasses.replace(bridge.config, runtime_dir=light)
+
+
+async def test_three_weeks_with_two_classes(shared_chromium, tmp_path, monkeypatch):
+    async with open_term(shared_chromium, tmp_path / "data") as term:
+        real = time.time
+        monkeypatch.setattr(time, "time", lambda: real() + term.weeks * 7 * 24 * 3600)
+        code = await first_week(term)
+        async with serve_python(term):  # a page takes over
+            await second_week(term)
+        await third_week(term, code)
+        await mark(term)
+        await further_lessons(term)
 
 
 async def first_week(term):

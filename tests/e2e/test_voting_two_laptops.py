@@ -4,6 +4,7 @@ import asyncio
 import io
 
 import pytest
+import pytest_asyncio
 from PIL import Image
 from playwright.async_api import expect
 
@@ -12,9 +13,13 @@ from ftweb.bridge.backups.source import FOLDER_PREFIX
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
 from tests.e2e.classroom import PATIENCE, until
 from tests.e2e.pdf import make_pdf
-from tests.e2e.test_voting_term import Term, answer, is_called, laptop
+from tests.e2e.shared_browser import ON_SHARED_LOOP, shared_chromium
+from tests.e2e.test_voting_term import Term, answer, is_called, laptop, open_term
 from tests.e2e.uploads import make_upload
-from tests.lan.diagnosis import chromium
+
+__all__ = ["shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 FORCES = b"# Forces\n\n## Which is the unit of force?\n- Joule\n- [x] Newton\n"
 OPTICS = b"# Optics\n\n## Which lens spreads light?\n- [x] Concave\n- Convex\n"
@@ -76,21 +81,14 @@ class Laptop(Term):
         await self.leave()
 
 
-@pytest.fixture
-async def laptops(tmp_path, monkeypatch):
-    monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
-    async with chromium() as browser:
-        both = [
-            Laptop(browser, laptop(tmp_path / name, audits=True, has_python=False))
-            for name in ("home", "school")
-        ]
-        try:
-            await asyncio.gather(*(one.switch_on() for one in both))
-            yield both
-        finally:
-            for one in both:
-                await one.bridge.stop()
-    assert [error for one in both for error in one.errors] == []
+@pytest_asyncio.fixture(loop_scope="session")
+async def laptops(shared_chromium, tmp_path):
+    async with (
+        open_term(shared_chromium, tmp_path / "home", audits=True, kind=Laptop) as home,
+        open_term(shared_chromium, tmp_path / "school", audits=True, kind=Laptop) as school,
+    ):
+        await asyncio.gather(home.switch_on(), school.switch_on())
+        yield home, school
 
 
 def list_open_backups(one):

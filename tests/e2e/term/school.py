@@ -9,6 +9,7 @@ import io
 
 import openpyxl
 import pytest
+import pytest_asyncio
 from playwright.async_api import Error, expect
 
 from ftweb.app.api.loader import load_app
@@ -16,11 +17,10 @@ from ftweb.bridge.base.selection.content import recognise
 from tests.e2e.accessibility import PHONE, check_page
 from tests.e2e.classroom import PATIENCE, VOTING
 from tests.e2e.light_pages import WITHOUT_CLICK_COVERS
-from tests.e2e.test_voting_stage import LAPTOP, named, send, vote, write
+from tests.e2e.test_voting_stage import LAPTOP, close_profiles, named, send, vote, write
 from tests.e2e.test_voting_term import is_called, laptop
 from tests.e2e.uploads import make_upload
 from tests.lan.browsers import EXPECTED_CONSOLE
-from tests.lan.diagnosis import chromium
 from tests.layout_guard import check_folder
 
 CONNECT = "async () => void (globalThis.c = await (await import('/ftweb/client.js')).connect())"
@@ -48,7 +48,7 @@ HOLD = """() => {
 
 
 @contextlib.asynccontextmanager
-async def open_school(folder, *, has_axe, buttons=None):
+async def open_school(browser, folder, *, has_axe, buttons=None):
     """Yield a school whose teacher has her page open. A ``ButtonLog`` records what she presses."""
     bridge = laptop(folder / "data", has_python=False)
     if buttons:
@@ -56,14 +56,20 @@ async def open_school(folder, *, has_axe, buttons=None):
         bridge.config = dataclasses.replace(bridge.config, app_dir=app)
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
-        async with chromium() as browser:
-            school = School(browser, bridge, buttons, has_axe)
-            try:
-                await school.switch_on()
-                yield school
-            finally:
-                await bridge.stop()
+        school = School(browser, bridge, buttons, has_axe)
+        try:
+            await school.switch_on()
+            yield school
+        finally:
+            await bridge.stop()
     check_folder(folder / "data")
+
+
+@pytest_asyncio.fixture(loop_scope="session")
+async def school(shared_chromium, tmp_path):
+    """A school for one test outside the term."""
+    async with open_school(shared_chromium, tmp_path, has_axe=False) as opened:
+        yield opened
 
 
 class School:
@@ -89,8 +95,7 @@ class School:
         await self.bridge.stop()
 
     async def close_pages(self):
-        for context in self.browser.contexts:
-            await context.close()
+        await close_profiles(self.browser)
 
     async def replace_pages(self):
         self.errors.clear()
