@@ -3,14 +3,19 @@
 import subprocess
 
 import pytest
-from playwright.async_api import Error
+from playwright.async_api import Error, expect
 
-from tests.e2e.test_releases import import_file, launched, profile, visit  # noqa: F401 - fixtures
-from tests.examples.test_voting_rules import copy, generate, set_limit  # noqa: F401 - a fixture
-from tests.versions.lessons import running
+from tests.bridge.conftest import PATIENCE
+from tests.bridge.laptops import teacher_at
+from tests.e2e.shared_browser import ON_SHARED_LOOP, shared_chromium
+from tests.e2e.test_voting_stage import open_hall
+from tests.e2e.uploads import make_upload
+from tests.examples.test_voting_rules import copy, generate, set_limit
 from tests.versions.releases import ROOT
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+__all__ = ["copy", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 READ_NOTHING = """async limits =>
     (await import("/ftweb/questions.js")).readQuestions([], [], { limits })"""
@@ -22,17 +27,21 @@ def build_pages(app):
     subprocess.run(["node", "build.mjs"], cwd=app / "web", check=True)
 
 
-async def test_an_import_follows_the_apps_own_limits(copy, profile, tmp_path):  # noqa: F811
+async def test_an_import_follows_the_apps_own_limits(copy, shared_chromium, tmp_path):
     set_limit(copy, "OPTIONS", 24)
     set_limit(copy, "LESSON_QUESTIONS", 52)
     build_pages(copy)
     options = "".join(f"- word {number}\n" for number in range(24))
     content = "".join(f"## Which of list {number}?\n\n{options}\n" for number in range(52))
-    async with running(copy, tmp_path / "data") as bridge:
-        page = await visit(profile, bridge.banner["presenter_url"])
-        imported = await import_file(bridge, page, "long.md", content.encode(), 52)
-        assert {kind for kind, _ in imported} == {"single"}
+    async with open_hall(shared_chromium, tmp_path, copy) as hall:
+        page = await hall.open(presenter=True)
+        await page.get_by_test_id("import").set_input_files(
+            make_upload("long.md", content.encode())
+        )
+        await expect(page.get_by_test_id("select-poll")).to_have_count(52)
+        async with teacher_at(hall.bridge) as teacher:
+            state = await teacher.wait_for(lambda state: len(state["_questions"]) == 52, PATIENCE)
+        assert {one["kind"] for one in state["_questions"].values()} == {"single"}
         for limits, error in ({"option": 3}, "no limit"), ({"options": "3"}, "must be a number"):
             with pytest.raises(Error, match=error):
                 await page.evaluate(READ_NOTHING, limits)
-        await page.close()
