@@ -2,39 +2,30 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from playwright.async_api import expect
 
-from tests.e2e.term.school import School, open_school
+from tests.e2e.shared_browser import ON_SHARED_LOOP, shared_chromium
+from tests.e2e.term.school import School, school
 from tests.examples.term.gradebooks import Gradebook
+
+__all__ = ["school", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 LESSON = "# {}\n\n## Which is a wave?\n- Sand\n- [x] Sound\n"
 SOUND = "1"
 ACCOUNTS = {name: {"email": f"{name.lower()}@s.example"} for name in ("Ada", "Ben")}
 
 
-async def test_a_hasty_teacher_does_no_harm(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=True) as school:
-        await teach_two_lessons(school)
-        await save_for_moodle(school)
-        await delete_a_student(school)
-        await start_with_the_dialog(school)
-        await tick_two_answers(school)
-        await edit_an_anonymous_question(school)
-        await school.check_errors()
-
-
-async def test_a_word_in_any_field_of_a_cloud_is_sent(tmp_path: Path) -> None:
-    async with open_school(tmp_path, has_axe=False) as school:
-        await school.ask("cloud", "Which words come to mind?")
-        phone = await school.open_phone()
-        fields = phone.get_by_test_id("text-answer")
-        await expect(fields.first).to_have_js_property("required", True)
-        await fields.nth(1).fill("echo")
-        await school.press("submit-vote", within=phone)
-        await expect(phone.get_by_test_id("my-vote")).to_contain_text("echo")
-        await school.check_errors()
+async def test_a_hasty_teacher_does_no_harm(school: School) -> None:
+    school.has_axe = True
+    await teach_two_lessons(school)
+    await save_for_moodle(school)
+    await delete_a_student(school)
+    await start_with_the_dialog(school)
+    await tick_two_answers(school)
+    await edit_an_anonymous_question(school)
+    await school.check_errors()
 
 
 async def teach_two_lessons(school: School) -> None:

@@ -6,9 +6,12 @@ import pytest
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
-from tests.e2e.test_voting_stage import KEY, PLANETS, SEAL, hall, option, vote, write
+from tests.e2e.shared_browser import ON_SHARED_LOOP, hall, shared_chromium
+from tests.e2e.test_voting_stage import KEY, PLANETS, SEAL, option, vote, write
 
-__all__ = ["hall"]
+__all__ = ["hall", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 
 async def seal(stage, key):
@@ -29,12 +32,13 @@ LOCK_AND_UNLOCK = """() => {
 }"""
 
 
-async def open_class(hall):
+async def open_class(hall, *, has_axe=False):
     """Return the teacher's page, and Ada's phone."""
     await hall.do("settings", names=True)
     stage, phone = await hall.open(presenter=True), await hall.open()
     await expect(phone.get_by_role("heading", level=1)).to_have_text("Who are you?")
-    await check_page(phone, "who-are-you", PHONE)
+    if has_axe:
+        await check_page(phone, "who-are-you", PHONE)
     await write(phone, "name", "Ada")
     await expect(phone.get_by_role("heading", level=1)).to_have_text("You\u2019re in.")
     return stage, phone
@@ -76,7 +80,7 @@ async def test_each_button_that_ends_a_question_collects_what_is_typed(hall):
 
 
 async def test_a_phone_that_was_away_says_what_was_not_sent(hall):
-    stage, phone = await open_class(hall)
+    stage, phone = await open_class(hall, has_axe=True)
     key = await seal(stage, '["Mars"]:salt')
     poll_id = await hall.ask("short", "Red?", key=key)
     await fill_in(stage, phone, "Red?", "Mars")

@@ -132,3 +132,16 @@ async def go_from_the_finale_to_the_results(school):
     await school.press("finale-results")
     await expect(get("results").locator("[data-right] bdi")).to_have_count(3)
     await expect(get("results")).to_be_in_viewport()
+
+
+@chapter.add_step
+async def send_a_word_in_any_field_of_a_cloud(school):
+    phone = school.phone
+    await school.do("settings", moderated=False)
+    await school.ask("cloud", "Which words come to mind?")
+    await expect(phone.get_by_test_id("poll-question")).to_have_text("Which words come to mind?")
+    fields = phone.get_by_test_id("text-answer")
+    await expect(fields.first).to_have_js_property("required", True)
+    await fields.nth(1).fill("echo")
+    await school.press("submit-vote", within=phone)
+    await expect(phone.get_by_test_id("my-vote")).to_contain_text("echo")
