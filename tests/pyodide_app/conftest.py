@@ -8,6 +8,7 @@ import hashlib
 import io
 import json
 import shutil
+import subprocess
 import zipfile
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
@@ -24,6 +25,12 @@ HARNESS = Path(__file__).parent / "worker.mjs"
 SECONDS = 60.0
 """Longest wait for anything here: many times a boot on a busy machine."""
 
+CHEAP_FLAGS = (
+    *("--no-wasm-tier-up", "--no-wasm-dynamic-tiering", "--wasm-tier-mask-for-testing=-1"),
+    "--wasm-lazy-validation",
+)
+"""As for Chromium in ``tests/lan/browsers.py``: optimizing costs a short run more than it saves."""
+
 
 @pytest.fixture(scope="session")
 def dist() -> Path:
@@ -32,6 +39,16 @@ def dist() -> Path:
     if not folder.is_dir():
         pytest.fail("The browser runtime is not built; run 'make setup'.")
     return folder
+
+
+@pytest.fixture(scope="session")
+def loader(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The tab's code that loads Python, as one module."""
+    built = tmp_path_factory.mktemp("loader") / "python.mjs"
+    options = ("--bundle", "--format=esm", "--log-level=warning", f"--outfile={built}")
+    esbuild = ROOT / "node_modules" / ".bin" / "esbuild"
+    subprocess.run([esbuild, "static/src/tab/python.ts", *options], check=True, cwd=ROOT)
+    return built
 
 
 class Worker:
@@ -98,7 +115,7 @@ async def _running(runtime: Path, *command: str) -> AsyncIterator[Worker]:
 
 @pytest.fixture
 async def boot_worker(
-    dist: Path, tmp_path_factory: pytest.TempPathFactory
+    dist: Path, loader: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> AsyncIterator[BootWorker]:
     """A function that starts node workers; they are ended after the test.
 
@@ -121,7 +138,8 @@ async def boot_worker(
             }
             folder = tmp_path_factory.mktemp("runtime")
             _lay_out(dist, folder, changed or {})
-            command = ["node", str(HARNESS), str(folder), json.dumps(options)]
+            (folder / loader.name).symlink_to(loader)
+            command = ["node", *CHEAP_FLAGS, str(HARNESS), str(folder), json.dumps(options)]
             return await stack.enter_async_context(_running(folder, *command))
 
         yield start

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+import itertools
 from pathlib import Path
 
 import pytest
@@ -58,30 +59,17 @@ async def test_hosts_an_app(
         bridge.storage.close()
 
 
-async def test_boots_with_the_stock_library_too(
+async def test_each_boot_loads_the_package_that_its_app_imports_and_has_its_own_id(
     boot_worker: BootWorker, counter_app: dict[str, str]
 ) -> None:
-    worker = await boot_worker(
-        counter_app, changed={"snapshot.bin.zst": None, "python_stdlib.zip": b""}
-    )
-    assert (await worker.next())["kind"] == "up"
-
-
-@pytest.mark.parametrize("extra", ["anyio", "idna", "sqlite3", "starlette", "typing_extensions"])
-async def test_loads_the_package_that_an_app_imports(
-    boot_worker: BootWorker, counter_app: dict[str, str], extra: str
-) -> None:
-    source = f"import {extra}\n{counter_app['app.py']}"
-    worker = await boot_worker({**counter_app, "app.py": source})
-    assert (await worker.next())["kind"] == "up"
-
-
-async def test_no_two_boots_have_the_same_id(
-    boot_worker: BootWorker, counter_app: dict[str, str]
-) -> None:
-    workers = await asyncio.gather(boot_worker(counter_app), boot_worker(counter_app))
-    first, second = [(await worker.next())["nodeId"] for worker in workers]
-    assert first != second
+    extras = ["anyio", "idna", "sqlite3", "starlette", "typing_extensions"]
+    apps = [{"app.py": f"import {extra}\n{counter_app['app.py']}"} for extra in extras]
+    said = []
+    for together in itertools.batched(apps, 2):  # so that the clock cannot tell them apart
+        workers = await asyncio.gather(*map(boot_worker, together))
+        said += [await worker.next() for worker in workers]
+    assert [one["kind"] for one in said] == ["up"] * len(extras), said
+    assert len({one["nodeId"] for one in said}) == len(extras)
 
 
 async def test_refuses_another_bundle(boot_worker: BootWorker, counter_app: dict[str, str]) -> None:

@@ -38,6 +38,7 @@ raise SystemExit(json.dumps({
 
 TRACES = """
 import configparser, ipaddress, json, sys, traceback
+import js
 
 def trace(function, argument):
     try:
@@ -45,14 +46,14 @@ def trace(function, argument):
     except Exception as error:
         return [(frame.name, frame.lineno) for frame in traceback.extract_tb(error.__traceback__)]
 
-raise SystemExit(json.dumps({
+js.process.stdout.write(json.dumps({
     "compiled": ipaddress.__file__.endswith(".pyc"),
     "lines": [
         trace(json.loads, "["),
         trace(ipaddress.IPv4Address, "1.2.3.x"),
         trace(configparser.ConfigParser().read_string, "[a]\\n[a]"),
     ],
-}))
+}) + "\\n")
 """
 
 IMPORTS_LATE = """
@@ -97,11 +98,9 @@ def snapshot(dist: Path) -> bytes:
     return subprocess.run(command, check=True, capture_output=True, cwd=ROOT).stdout
 
 
-async def probe(
-    boot_worker: BootWorker, changed: dict[str, bytes | None], source: str = PROBE
-) -> dict[str, Any]:
+async def probe(boot_worker: BootWorker, changed: dict[str, bytes | None]) -> dict[str, Any]:
     """What an app sees. It reports by failing, so no bridge is needed."""
-    worker = await boot_worker({"app.py": source}, changed=changed)
+    worker = await boot_worker({"app.py": PROBE}, changed=changed)
     message = (await worker.next())["message"]
     assert "SystemExit: " in message
     seen: dict[str, Any] = json.loads(message.partition("SystemExit: ")[2])
@@ -121,9 +120,17 @@ async def test_an_app_sees_what_it_sees_after_a_normal_boot(
     assert before < restored["now"] < booted["now"]
 
 
-async def test_a_traceback_has_the_line_numbers_of_the_source(boot_worker: BootWorker) -> None:
-    compiled = await probe(boot_worker, {}, TRACES)
-    stock = await probe(boot_worker, {"snapshot.bin.zst": None, "python_stdlib.zip": b""}, TRACES)
+async def test_the_stock_library_boots_too_and_tracebacks_have_its_line_numbers(
+    boot_worker: BootWorker, counter_app: dict[str, str]
+) -> None:
+    async def trace(changed: dict[str, bytes | None]) -> dict[str, Any]:
+        worker = await boot_worker({"app.py": TRACES + counter_app["app.py"]}, changed=changed)
+        seen = await worker.next()
+        assert (await worker.next())["kind"] == "up"
+        return seen
+
+    compiled = await trace({})
+    stock = await trace({"snapshot.bin.zst": None, "python_stdlib.zip": b""})
     assert (compiled["compiled"], stock["compiled"]) == (True, False)
     assert compiled["lines"] == stock["lines"]
     assert all(len(frames) > 2 for frames in compiled["lines"])

@@ -1,19 +1,13 @@
 // A node worker without a browser: boots a copy of static/dist/pyodide under Node with the tab's
-// loader, and joins pyodide_app to stdin and stdout, one message a line.
+// loader, which is python.mjs there, and joins pyodide_app to stdin and stdout, one message a line.
 //
 //     node worker.mjs DIST OPTIONS_JSON
 
 import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
-
-import { buildSync } from "esbuild";
 
 const [folder, options] = process.argv.slice(2);
-const source = fileURLToPath(new URL("../../static/src/tab/python.ts", import.meta.url));
-const outfile = `${folder}/python.mjs`;
-buildSync({ entryPoints: [source], bundle: true, format: "esm", outfile });
-const { loadPython, prefetch } = await import(outfile);
+const { loadPython, prefetch } = await import(`${folder}/python.mjs`);
 
 // Under Node the runtime's addresses are paths.
 const { fetch } = globalThis;
