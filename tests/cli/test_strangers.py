@@ -3,6 +3,7 @@
 A stranger connects from 127.0.0.2, which an app does not take for its own machine.
 """
 
+import functools
 import http.client
 import os
 import shutil
@@ -12,8 +13,9 @@ import pytest
 
 from ftweb.app.api.loader import HERE, KEPT, SITE
 from tests.cli.checks.test_notes import WITH_DJANGO, new_project, project
-from tests.cli.conftest import SECONDS
+from tests.cli.conftest import SECONDS, Ftweb
 from tests.cli.test_native import Site
+from tests.layout_guard import check_folder
 from tests.web_projects import append
 
 __all__ = ["new_project", "project"]
@@ -56,6 +58,14 @@ urlpatterns += [
 if settings.DEBUG:
     urlpatterns.append(path("log-in-as-anybody", lambda request: HttpResponse()))
 """
+
+STATIC = {f"static/{name}": "# source" for name in ("stray.py", "page.py", "page.js", "a.sql")}
+
+WITH_FILES = STATIC | {
+    "club/settings.py": 'STATICFILES_DIRS = [BASE_DIR / "static"]\n'
+    'FTWEB_PUBLIC_FOLDERS = ["media/avatars"]\n',
+    "part-of-app.txt": "static/page.py",
+}
 
 OTHERS = {
     "starlette": """
@@ -143,24 +153,45 @@ def add_club(project):
     return project
 
 
-@pytest.fixture
-def club(ftweb, project):
-    """A new Django project, with DEBUG on, and uploads that only a view should give out."""
+def make_club(ftweb, project):
     (project / "requirements.txt").unlink()  # so that no native host asks the registry
     shutil.rmtree(project / KEPT)
     ftweb.environment["PYTHONPATH"] = str(WITH_DJANGO / KEPT / HERE / SITE)
     return add_club(project)
 
 
+@pytest.fixture
+def club(ftweb, project):
+    """A new Django project, with DEBUG on, and uploads that only a view should give out."""
+    return make_club(ftweb, project)
+
+
+@pytest.fixture(scope="module")
+def shared_site(new_project, tmp_path_factory):
+    """Returns the running club for a target, for tests that change nothing in it."""
+    folder, commands = tmp_path_factory.mktemp("clubs"), []
+
+    @functools.cache
+    def start(target):
+        (home := folder / str(len(commands))).mkdir()
+        commands.append(ftweb := Ftweb(home))
+        ftweb.home = make_club(ftweb, shutil.copytree(new_project, home / "club", symlinks=True))
+        append(ftweb.home, {target: MOUNTS_DJANGO} if target == "app.py" else WITH_FILES)
+        return Site(ftweb, "run", target.replace("app.py", "."))
+
+    yield start
+    for ftweb in commands:
+        for process in ftweb.started:
+            ftweb.stop(process)
+    check_folder(folder)
+
+
 @pytest.mark.parametrize("target", [".", "club.asgi:application", "app.py"])
-def test_only_this_machine_gets_djangos_debug_pages(ftweb, club, target):
-    if target == "app.py":
-        append(club, {target: MOUNTS_DJANGO})
-    ftweb.home = club
-    site = Site(ftweb, "run", target.replace("app.py", "."))
+def test_only_this_machine_gets_djangos_debug_pages(shared_site, target):
+    site = shared_site(target)
     assert_django_is_shut(port := site.info["port"])
     assert get(port, "/link", Host=f"{STRANGER}:{port}")[0] == 200
-    assert "cause-of-failure" in ftweb.stop(site.process)[2]
+    Ftweb.until_it_says(site.process, "cause-of-failure")
 
 
 @pytest.mark.parametrize("framework", OTHERS)
@@ -178,8 +209,8 @@ def test_nobody_gets_a_debug_page_behind_a_proxy_that_may_add_no_header(ftweb, c
         assert (status, "open-sesame" in text, "cause-of-failure" in text) == (500, False, False)
 
 
-def test_a_stranger_cannot_choose_where_a_link_leads(ftweb, club):
-    port = Site(ftweb, "run", club).info["port"]
+def test_a_stranger_cannot_choose_where_a_link_leads(shared_site):
+    port = shared_site(".").info["port"]
     own = (200, f"http://{OWNER}:{port}/reset")
     assert get(port, "/link", X_Forwarded_Host="other.example") == own
     assert get(port, "/link", Host="other.example")[0] == 421
@@ -200,12 +231,9 @@ def test_with_a_public_url_links_lead_there_or_to_a_listed_host(ftweb, club):
     assert f"Django refuses requests for {STRANGER}." in ftweb.stop(site.process)[2]
 
 
-def test_python_in_a_static_folder_is_served_only_if_it_is_listed(ftweb, club):
-    files = {f"static/{name}": "# source" for name in ("stray.py", "page.py", "page.js", "a.sql")}
-    settings = 'STATICFILES_DIRS = [BASE_DIR / "static"]\n'
-    append(club, files | {"club/settings.py": settings, "part-of-app.txt": "static/page.py"})
-    port = Site(ftweb, "run", club).info["port"]
-    assert [get(port, f"/{name}")[0] for name in files] == [404, 200, 200, 404]
+def test_python_in_a_static_folder_is_served_only_if_it_is_listed(shared_site):
+    port = shared_site(".").info["port"]
+    assert [get(port, f"/{name}")[0] for name in STATIC] == [404, 200, 200, 404]
 
 
 def test_no_upload_is_served_and_the_terminal_names_the_line_for_it(ftweb, club):
@@ -219,10 +247,8 @@ def test_no_upload_is_served_and_the_terminal_names_the_line_for_it(ftweb, club)
 
 
 @pytest.mark.parametrize("target", [".", "club.asgi:application"])
-def test_uploads_are_served_from_a_public_folder_alone(ftweb, club, target):
-    append(club, {"club/settings.py": 'FTWEB_PUBLIC_FOLDERS = ["media/avatars"]\n'})
-    ftweb.home = club
-    port = Site(ftweb, "run", target).info["port"]
+def test_uploads_are_served_from_a_public_folder_alone(shared_site, target):
+    port = shared_site(target).info["port"]
     assert get(port, "/media/avatars/alder.txt") == (200, "A picture")
     for name in ("reports/alder.txt", "avatars/../reports/alder.txt"):
         assert get(port, f"/media/{name}")[0] == 404
