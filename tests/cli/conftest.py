@@ -16,7 +16,12 @@ from typing import Any
 
 import pytest
 
-from tests.cli.fork_server import fork_command
+from tests.cli.fork_server import (
+    count_childrens_seconds,
+    fork_children,
+    fork_command,
+    start_child_server,
+)
 
 SECONDS = 60
 
@@ -57,6 +62,8 @@ class Ftweb:
             "PYTHONWARNINGS": "error",
         }
         self.started: list[subprocess.Popen[str]] = []
+        self.forks_children = True
+        """Turn it off to test how an app's child is started, or who its parent is."""
 
     @staticmethod
     def command(*arguments: str | Path) -> list[str]:
@@ -77,7 +84,7 @@ class Ftweb:
             pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
             process = subprocess.Popen([*prefix, *self.command(*arguments)], **pipes, **place)
         else:
-            process = fork_command(arguments, **place)
+            process = fork_command(arguments, forks_children=self.forks_children, **place)
         self.started.append(process)
         return process
 
@@ -121,6 +128,14 @@ def ftweb(tmp_path: Path) -> Iterator[Ftweb]:
         if process.poll() is None:
             process.kill()
         process.communicate()
+
+
+@pytest.fixture
+def forked_children(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    """Forks the children of checks in the test's own process too."""
+    fork_children(start_child_server(), monkeypatch.setattr)
+    yield
+    count_childrens_seconds()
 
 
 @pytest.fixture

@@ -3,6 +3,8 @@
 The imports are half of what a command costs, and the tests start about a thousand. Each fork is a
 process of its own, with the test's directory and variables, and ends as any Python does. Commands
 in browser tests, behind a prefix or at a terminal start from nothing.
+
+The children in which a command runs an app are forks too (``child_server.py``).
 """
 
 import atexit
@@ -15,16 +17,27 @@ import os
 import pickle
 import runpy
 import select
+import shutil
 import signal
 import socket
 import subprocess
 import sys
+import tempfile
 from concurrent.futures import ThreadPoolExecutor, wait
+from pathlib import Path
+
+from ftweb.bridge import native_host
+from ftweb.bridge.base import app_process
 
 PRELOADED = (
     *(f"ftweb.cli.serve.{name}" for name in ("run", "bridge", "dev", "rescue")),
-    *("ftweb.cli.data.database", "ftweb.cli.checks.packages"),
+    *("ftweb.cli.data.database", "ftweb.cli.checks.packages", "ftweb.cli.checks.withheld"),
+    *("ftweb.cli.commands", "ftweb.cli.remembered_options", "uvicorn.lifespan.off"),
+    *("cryptography.hazmat.backends.openssl", "encodings.idna", "importlib.resources"),
 )
+
+FORKED_CHILDREN = ("ftweb.cli.checks.check", "ftweb.flyweb.prepare", "ftweb.native.host")
+"""The modules of checks, migrations and native hosts. Other children are rare."""
 
 READ_AT_START = ("PYTHON", "LANG", "LC_", "TZ")
 """A fork cannot change what Python has made of these variables, so each choice has its servers."""
@@ -33,11 +46,58 @@ READ_AT_START = ("PYTHON", "LANG", "LC_", "TZ")
 _TURNS = itertools.cycle(range(2))
 """A fork has its server's hash seed, but a restart should meet another order of sets."""
 
+_CHILDRENS_SECONDS = []
+"""The file in which the children's server notes them, once that runs."""
 
-def fork_command(arguments, *, cwd, env):
+
+def fork_command(arguments, *, cwd, env, forks_children=True):
     """Start ``ftweb`` with these arguments."""
     fixed = frozenset(item for item in env.items() if item[0].startswith(READ_AT_START))
-    return ForkedCommand(_start_server(fixed, next(_TURNS)), list(map(str, arguments)), cwd, env)
+    server = _start_server(fixed, next(_TURNS))
+    children = start_child_server() if forks_children else None
+    return ForkedCommand(server, list(map(str, arguments)), cwd, env, children)
+
+
+@functools.cache
+def start_child_server():
+    """Return its address. It ends with this process."""
+    folder = Path(tempfile.mkdtemp(prefix="forks-"))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    seconds = (folder / "seconds").open("a+", encoding="ascii")
+    atexit.register(seconds.close)
+    _CHILDRENS_SECONDS.append(seconds)
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(address := str(folder / "socket"))
+        listener.listen()
+        script = Path(__file__).with_name("child_server.py")
+        server = subprocess.Popen(
+            [sys.executable, "-I", "-S", script, seconds.name, str(listener.fileno())],
+            pass_fds=[listener.fileno()],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+        )
+    atexit.register(server.communicate)
+    return address
+
+
+def fork_children(address, replace=setattr):
+    """Have this process get an app's children from the server at an address."""
+    make_real_command = app_process.make_child_command
+    relay = [sys.executable, "-I", "-S", str(Path(__file__).with_name("child_relay.py")), address]
+
+    def make_command(module, *arguments, venv=None):
+        command = make_real_command(module, *arguments, venv=venv)
+        return relay + command if module in FORKED_CHILDREN and venv is None else command
+
+    for user in (app_process, native_host):
+        replace(user, "make_child_command", make_command)
+
+
+def count_childrens_seconds():
+    """Add the time of the forked children that have ended since the last call."""
+    for file in _CHILDRENS_SECONDS:
+        ForkedCommand.processor_seconds += sum(map(float, file.read().split()))
 
 
 @functools.cache
@@ -59,14 +119,14 @@ class ForkedCommand:
     processor_seconds = 0.0
     """Of all that have ended. ``os.times`` lacks them, since they are not this one's children."""
 
-    def __init__(self, server, arguments, cwd, env):
+    def __init__(self, server, arguments, cwd, env, children):
         self.args, self.returncode = arguments, None
         (out, err), far_ends = zip(os.pipe(), os.pipe(), strict=True)
         ours, theirs = socket.socketpair()
         with ours, theirs:
             socket.send_fds(server, [b"."], [theirs.fileno(), *far_ends])
             self._link = ours.makefile("rwb", buffering=0)
-            ours.sendall(pickle.dumps((arguments, cwd, env)))
+            ours.sendall(pickle.dumps((arguments, cwd, env, children)))
         for descriptor in far_ends:
             os.close(descriptor)
         self.stdout, self.stderr = (os.fdopen(one, encoding="utf-8") for one in (out, err))
@@ -86,6 +146,7 @@ class ForkedCommand:
                 status, seconds = self._link.readline().split()
             self.returncode = int(status)
             ForkedCommand.processor_seconds += float(seconds)
+            count_childrens_seconds()
         return self.returncode
 
     def communicate(self, timeout=None):
@@ -135,7 +196,7 @@ def _serve():
 def _fork_command(link, out, err):
     """Only a parent learns a process's status, so this one stays to report it."""
     with socket.socket(fileno=link) as test, test.makefile("rb") as request:
-        arguments, cwd, env = pickle.load(request)
+        arguments, cwd, env, children = pickle.load(request)
         if pid := os.fork():
             os.close(out)
             os.close(err)
@@ -150,6 +211,8 @@ def _fork_command(link, out, err):
     os.chdir(cwd)
     os.environ.clear()
     os.environ.update(env)
+    if children:
+        fork_children(children)
     return arguments
 
 

@@ -170,6 +170,7 @@ def edit_a_database(recorded):
 
 
 def test_no_command_shows_an_app_the_shells_variables(recorded):
+    recorded.ftweb.forks_children = False
     for scene in (serve_and_look_back, develop, edit_a_database):
         scene(recorded)
     assert recorded.leaks == set()

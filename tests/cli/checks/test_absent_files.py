@@ -10,6 +10,8 @@ from ftweb.cli.new import create_app
 from ftweb.errors import AppLoadError, RequestError
 from ftweb.testing import play
 
+pytestmark = pytest.mark.usefixtures("forked_children")
+
 APP = """
 import os
 from pathlib import Path

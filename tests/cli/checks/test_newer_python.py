@@ -11,6 +11,8 @@ import pytest
 from ftweb.cli.checks.check import check_app
 from ftweb.errors import AppLoadError
 
+pytestmark = pytest.mark.usefixtures("forked_children")
+
 SERVER = """
 import ftweb
 server = ftweb.init_server("vote")

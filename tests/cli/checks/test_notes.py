@@ -15,6 +15,8 @@ from ftweb.bridge.base.bundle import make_bundle
 from ftweb.cli.checks import report
 from ftweb.cli.checks.check import check_app
 
+pytestmark = pytest.mark.usefixtures("forked_children")
+
 WITH_DJANGO = Path(__file__).parents[2] / "e2e" / "apps" / "django"
 LOCAL = ("--host", "127.0.0.1", "--port", "0", "--no-mdns", "--json")
 
@@ -77,13 +79,12 @@ def test_a_note_that_fails_leaves_the_others(ftweb, project, mail):
     assert "DEBUG" not in done.stdout
 
 
-@pytest.mark.parametrize("folder, is_noted", [("../data/media", True), ("media", False)])
-def test_uploads_outside_the_project_are_warned_of(ftweb, project, folder, is_noted):
+def test_uploads_outside_the_project_are_warned_of(ftweb, project):
     with (project / "club" / "settings.py").open("a") as settings:
-        settings.write(f"\nMEDIA_ROOT = BASE_DIR / {folder!r}\n")
+        settings.write("\nMEDIA_ROOT = BASE_DIR / '../data/media'\n")
     done = ftweb("check", project)
     assert done.returncode == 0, done.stderr
-    assert ("MEDIA_ROOT is outside the project" in done.stdout) == is_noted
+    assert "MEDIA_ROOT is outside the project" in done.stdout
 
 
 @pytest.mark.parametrize(
@@ -102,6 +103,7 @@ def test_uploads_that_nothing_serves_are_noted(ftweb, project, setting, route, i
     done = ftweb("check", project)
     assert done.returncode == 0, done.stderr
     assert ("Nothing serves the uploads at /media/" in done.stdout) == is_noted
+    assert "MEDIA_ROOT is outside the project" not in done.stdout
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,8 @@ from ftweb.cli.checks.page_mistakes import find_script_mistakes
 from ftweb.cli.checks.report import NOTES, _find_idle_code, notes
 from tests.versions.releases import PROGRAMS, ROOT, unpack_programs
 
+pytestmark = pytest.mark.usefixtures("forked_children")
+
 APP = """\
 from typing import Annotated, Literal
 import ftweb, msgspec

@@ -13,6 +13,8 @@ from ftweb.errors import AppLoadError, RequestError
 from ftweb.testing import play
 from tests.cli.test_native import Site
 
+pytestmark = pytest.mark.usefixtures("forked_children")
+
 APP = """
 import configparser, contextlib, os, sqlite3
 from pathlib import Path
