@@ -33,7 +33,7 @@ def test_a_directory_of_that_name_wins(ftweb: Any) -> None:
     (ftweb.home / "quiz").mkdir()
     (ftweb.home / "quiz" / "app.py").write_text(GOOD_APP)
     assert json.loads(ftweb("check", "quiz", "--json").stdout)["name"] == "classroom vote"
-    assert json.loads(ftweb("check", "voting", "--json").stdout)["simulation"]
+    assert json.loads(ftweb("check", "hands-up", "--json").stdout)["simulation"]
 
 
 def test_an_unknown_name_lists_the_built_in_apps(ftweb: Any) -> None:

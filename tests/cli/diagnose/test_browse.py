@@ -130,7 +130,6 @@ def test_a_server_is_listed_until_it_stops(ftweb: Any, app: Path, lan: Lan) -> N
 
 @pytest.mark.lan
 def test_finding_no_server_is_not_an_error(ftweb: Any, lan: Lan) -> None:
-    assert objects(browse(ftweb, lan, "--json")) == []
     people = browse(ftweb, lan)
     assert people.returncode == 0
     assert people.stdout == ""

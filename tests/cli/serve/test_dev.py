@@ -87,7 +87,8 @@ async def test_the_playground_follows_the_presenter_to_another_page(ftweb, app):
     def is_presenter_at(path):
         host = {"host": f"ftweb.localhost:{port}"}
         with contextlib.suppress(httpx.TransportError):  # while the bridge restarts
-            page = httpx.get(f"http://127.0.0.1:{port}/ftweb/dev", headers=host, trust_env=False)
+            url = f"http://127.0.0.1:{port}/ftweb/dev"
+            page = httpx.get(url, headers=host, trust_env=False, verify=False)
             return f'"presenter": "{path}#' in html.unescape(page.text)
 
     assert is_presenter_at("/presenter.html")
