@@ -16,21 +16,30 @@ RUN = ("run", "website:app", "--database", "site.db", "--folder", "uploads")
 UPLOADS = {"Größe.txt": b"Read chapter 7.\n", "large.bin": bytes(range(251)) * 1200, "empty": b""}
 
 
+def list_options(data, port):
+    """Return the options of a machine that only this one can reach."""
+    network = ("--host", "127.0.0.1", "--port", str(port), "--no-mdns")
+    return ("--native", "--data", data, "--json", *network)
+
+
+def make_visitor(port):
+    return httpx.AsyncClient(
+        base_url=f"http://127.0.0.1:{port}", verify=False, trust_env=False, timeout=SECONDS
+    )
+
+
 @contextlib.asynccontextmanager
 async def run_machine(folder, name, port, *command):
     """Run ftweb in ``folder/site`` with the data ``folder/name``. Yield banner and visitor."""
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "ftweb", *command, "--native", "--data", folder / name, "--json"),
-        *("--host", "127.0.0.1", "--port", str(port), "--no-mdns"),
+        *(sys.executable, "-m", "ftweb", *command, *list_options(folder / name, port)),
         cwd=folder / "site",
         stdout=asyncio.subprocess.PIPE,
     )
     try:
         line = await asyncio.wait_for(process.stdout.readline(), SECONDS)
         assert line, f"ftweb ended at once on the {name} machine"
-        async with httpx.AsyncClient(
-            base_url=f"http://127.0.0.1:{port}", verify=False, trust_env=False, timeout=SECONDS
-        ) as visitor:
+        async with make_visitor(port) as visitor:
             yield json.loads(line), visitor
     finally:
         with contextlib.suppress(ProcessLookupError):

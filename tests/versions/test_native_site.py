@@ -13,6 +13,7 @@ from ftweb.bridge.backups.copies import list_dated_copies
 from ftweb.bridge.backups.restore import restore
 from ftweb.bridge.data.database import read_machine
 from ftweb.limits import LISTEN_SECONDS
+from tests.cli.conftest import ftweb
 from tests.disk.sides import select
 from tests.versions.lessons import ACCOUNT
 from tests.versions.native import (
@@ -21,10 +22,13 @@ from tests.versions.native import (
     SECONDS,
     UPLOADS,
     is_one_site,
-    run_machine,
+    list_options,
+    make_visitor,
     wait_for_site,
 )
 from tests.versions.releases import HERE, list_records
+
+__all__ = ["ftweb"]
 
 
 @pytest.fixture(params=list_records("native.zip"))
@@ -39,6 +43,25 @@ def recorded_pair(request, tmp_path):
     """Do as `recorded` for a site on two machines."""
     shutil.unpack_archive(HERE / request.param / "native-pair.zip", tmp_path)
     return json.loads((tmp_path / "site.json").read_text())
+
+
+@pytest.fixture
+def run_machine(ftweb, tmp_path):
+    """Runs a fork of ftweb in the record's project with a machine's data, and yields a visitor."""
+    ftweb.home = tmp_path / "site"
+
+    @contextlib.asynccontextmanager
+    async def run(name, port, *command):
+        process = ftweb.start(*command, *list_options(tmp_path / name, port))
+        try:
+            await asyncio.to_thread(ftweb.first_line, process)
+            async with make_visitor(port) as visitor:
+                yield visitor
+        finally:
+            _, _, said = await asyncio.to_thread(ftweb.stop, process)
+            print(f"The {name} machine said:\n{said}")
+
+    return run
 
 
 def replace_ports(folder, ports):
@@ -60,16 +83,15 @@ def test_each_machine_and_its_last_copy_have_all_rows_and_uploads(recorded, mach
 
 
 async def test_the_machines_meet_again_and_visitors_stay_logged_in(
-    recorded, tmp_path, unused_tcp_port_factory
+    recorded, run_machine, tmp_path, unused_tcp_port_factory
 ):
     ports = {old: unused_tcp_port_factory() for old in recorded["ports"]}
     replace_ports(tmp_path, ports)
     async with contextlib.AsyncExitStack() as stack:
         visitors = []
         for name, port in zip(MACHINES, ports.values(), strict=True):
-            machine = run_machine(tmp_path, name, port, *(["bridge"] if visitors else RUN))
-            _, visitor = await stack.enter_async_context(machine)
-            visitors.append(visitor)
+            machine = run_machine(name, port, *(["bridge"] if visitors else RUN))
+            visitors.append(await stack.enter_async_context(machine))
         await wait_for_site(visitors)
         for visitor in visitors:
             assert (await visitor.get("/notes")).status_code == 401
@@ -84,19 +106,19 @@ async def test_the_machines_meet_again_and_visitors_stay_logged_in(
 
 
 async def test_of_two_machines_the_one_that_is_behind_waits_for_the_others_rows(
-    recorded_pair, tmp_path, unused_tcp_port_factory
+    recorded_pair, run_machine, tmp_path, unused_tcp_port_factory
 ):
     ports = {old: unused_tcp_port_factory() for old in recorded_pair["ports"]}
     replace_ports(tmp_path, ports)
     first_port, second_port = ports.values()
     login, notes = recorded_pair["logins"][0], recorded_pair["notes"]
-    async with run_machine(tmp_path, "first", first_port, *RUN) as (_, first):
+    async with run_machine("first", first_port, *RUN) as first:
         waited = 0.0
         while waited < LISTEN_SECONDS + 2:
             response = await first.post("/notes", content="alone", headers=login)
             assert response.status_code == 503
             waited += response.elapsed.total_seconds()
-        async with run_machine(tmp_path, "second", second_port, "bridge") as (_, second):
+        async with run_machine("second", second_port, "bridge") as second:
             async with asyncio.timeout(SECONDS):
                 while not await is_site_of_two([first, second]):  # noqa: ASYNC110 - over HTTP
                     await asyncio.sleep(0.05)
@@ -111,7 +133,7 @@ async def test_of_two_machines_the_one_that_is_behind_waits_for_the_others_rows(
 
 @pytest.mark.parametrize("restored", ["first", "second"])
 async def test_of_two_machines_the_other_follows_a_restore_before_their_first_start(
-    recorded_pair, restored, tmp_path, unused_tcp_port_factory
+    recorded_pair, restored, run_machine, tmp_path, unused_tcp_port_factory
 ):
     ports = {old: unused_tcp_port_factory() for old in recorded_pair["ports"]}
     replace_ports(tmp_path, ports)
@@ -120,8 +142,8 @@ async def test_of_two_machines_the_other_follows_a_restore_before_their_first_st
     older = select(read_machine(tmp_path / restored).disk.read("site.db"), "SELECT * FROM note")
     assert len(older) < len(recorded_pair["notes"])
     async with (
-        run_machine(tmp_path, "first", first_port, *RUN) as (_, first),
-        run_machine(tmp_path, "second", second_port, "bridge") as (_, second),
+        run_machine("first", first_port, *RUN) as first,
+        run_machine("second", second_port, "bridge") as second,
         asyncio.timeout(SECONDS),
     ):
         while not await is_site_of_two([first, second]):  # noqa: ASYNC110 - over HTTP
