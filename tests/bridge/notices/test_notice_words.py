@@ -3,6 +3,7 @@
 import ast
 import copy
 import functools
+import importlib
 import random
 import re
 from pathlib import Path
@@ -11,6 +12,7 @@ import pytest
 from msgspec.structs import replace
 
 from ftweb import Phrase
+from ftweb.app import load_app
 from ftweb.app.api.phrases import GAP, make_phrase
 from ftweb.audit.ledger import Difference
 from ftweb.bridge.backups.set_aside import SetAsideRecord
@@ -22,8 +24,8 @@ from ftweb.bridge.notices.moved import Audience, MoveWatch
 from ftweb.rejoin.set_aside import OwnWork
 from ftweb.testing import play
 from tests.bridge.notices.translating import LANGUAGES, ROOT, ask_page, translate
-from tests.examples.conftest import teacher, voting  # noqa: F401 - a fixture
-from tests.examples.test_voting_describing import VOTING, load_describing, prepare, save, teach
+from tests.examples.conftest import load_voting, teacher, voting  # noqa: F401 - a fixture
+from tests.examples.test_voting_describing import VOTING, prepare, save, teach
 
 # ruff: noqa: F811 - the fixture is imported
 
@@ -137,6 +139,12 @@ def falsify_stored(state):
     yield state | {"created": -1}
 
 
+@functools.cache
+def load_describing():
+    load_app(VOTING)  # an earlier test may have left a release's modules under the same names
+    return importlib.import_module("describing")
+
+
 def list_voting_phrases(room, describing, *, title="CELLS", name="9A", student="Ada", **question):
     """Teach a lesson, and return the app's words for it and for each way to falsify it."""
     teacher(room).send({"type": "settings", "names": True})
@@ -157,8 +165,8 @@ def list_voting_phrases(room, describing, *, title="CELLS", name="9A", student="
     return [clean_phrase(one) for one in phrases]
 
 
-def test_the_voting_apps_words_are_translated(voting, monkeypatch):
-    phrases = list_voting_phrases(voting, load_describing(monkeypatch))
+def test_the_voting_apps_words_are_translated(voting):
+    phrases = list_voting_phrases(voting, load_describing())
     assert find_untranslated(carry([*phrases, Phrase.join(" ", phrases)])) == []
 
 
@@ -189,31 +197,32 @@ def make_awkward_name(chance, keys, most):
     return name[:most].strip()
 
 
+@functools.cache
+def translate_with(**names):
+    """Return by language all phrases of a lesson and a merge that have these names."""
+    with play(load_voting()) as room:
+        phrases = list_voting_phrases(
+            room,
+            load_describing(),
+            title=names["TITLE"],
+            name=names["CLASS"],
+            student=names["STUDENT"],
+            question=names["QUESTION"],
+            options=[names["ONE"], names["TWO"]],
+        )
+    phrases += list_merge_phrases(names["LAPTOP"], [names["FILE"]] * 3)[:21]
+    return translate(carry(phrases), [*LANGUAGES, "en"])
+
+
 @pytest.mark.parametrize("seed", range(8))
-def test_each_name_arrives_as_it_was_typed(monkeypatch, seed):
+def test_each_name_arrives_as_it_was_typed(seed):
     chance = random.Random(seed)
     keys = sorted(list_own_keys() | list_keys([VOTING / "describing.py"]))
     lengths = {"TITLE": 60, "CLASS": 24, "STUDENT": 20, "QUESTION": 80, "ONE": 40, "TWO": 40}
     lengths |= {"LAPTOP": 200, "FILE": 200}
     names = {mark: make_awkward_name(chance, keys, most) for mark, most in lengths.items()}
-    describing = load_describing(monkeypatch)
-
-    def translate_with(names):
-        with play(VOTING) as room:
-            phrases = list_voting_phrases(
-                room,
-                describing,
-                title=names["TITLE"],
-                name=names["CLASS"],
-                student=names["STUDENT"],
-                question=names["QUESTION"],
-                options=[names["ONE"], names["TWO"]],
-            )
-        phrases += list_merge_phrases(names["LAPTOP"], [names["FILE"]] * 3)[:21]
-        return translate(carry(phrases), [*LANGUAGES, "en"])
-
-    marked = translate_with({mark: mark for mark in names})
-    for language, texts in translate_with(names).items():
+    marked = translate_with(**{mark: mark for mark in names})
+    for language, texts in translate_with(**names).items():
         assert all(f"⟦{name}⟧" in "".join(texts) for name in names.values()), language
         fill = functools.partial(re.sub, f"(?<=⟦)({'|'.join(names)})(?=⟧)", lambda m: names[m[0]])
         assert texts == [fill(text) for text in marked[language]], language
