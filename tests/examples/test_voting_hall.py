@@ -9,7 +9,7 @@ import pytest
 
 from ftweb.testing import play
 from ftweb.testing.room import Room
-from tests.examples.conftest import EXAMPLES, ada, refused, teacher
+from tests.examples.conftest import EXAMPLES, ada, changes_host, refused, teacher
 from tests.examples.hall import most_bytes
 from tests.examples.test_voting_app import create, vote
 from tests.examples.test_voting_lessons import KEY, committed, do
@@ -46,6 +46,7 @@ def test_a_student_in_a_hall_is_sent_little(case: str) -> None:
     assert 1_000 < most_bytes(VOTING, case, 500) <= 20_000
 
 
+@changes_host
 def test_a_phone_gets_the_top_answers_and_the_others_on_request(voting: Room) -> None:
     poll_id = crowded(voting)
     vote(voting, poll_id, "answer 39.")

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ftweb.testing.room import Room
-from tests.examples.conftest import ada, refused, teacher
+from tests.examples.conftest import ada, changes_host, refused, teacher
 from tests.examples.test_voting_app import PLANETS, create, refused_vote, tally, vote
 
 KEY = "010:salt"
@@ -44,6 +44,7 @@ def order(voting: Room) -> Any:
 # --- quizzes --------------------------------------------------------------------------------
 
 
+@changes_host
 def test_points_come_at_the_reveal_and_only_once(voting: Room) -> None:
     name(voting, "ada", "ben", "cem")
     poll_id = create(voting, key=committed())
@@ -80,6 +81,7 @@ def test_several_right_answers_are_all_needed(voting: Room, choice: str, points:
     assert scores(voting)["mine"]["points"] == points
 
 
+@changes_host
 def test_a_timer_rewards_speed_and_outlives_the_host(voting: Room) -> None:
     name(voting, "ada", "ben", "cem")
     poll_id = create(voting, key=committed(), seconds=20)

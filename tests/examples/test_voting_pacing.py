@@ -3,7 +3,7 @@
 import hashlib
 import json
 
-from tests.examples.conftest import ada, refused, teacher
+from tests.examples.conftest import ada, changes_host, refused, teacher
 from tests.examples.test_voting_pages import run
 from tests.examples.test_voting_runs import reopen
 from tests.examples.test_voting_slides import DECK, manifest, tag
@@ -40,6 +40,7 @@ def open_polls(room):
     return {key for key, poll in room.state["polls"].items() if poll["status"] == "open"}
 
 
+@changes_host
 def test_there_is_no_clock_and_marks_come_at_the_end(voting):
     timed = [add(voting, **QUIZ, seconds=5, explanation="secret") for _ in range(2)]
     ada(voting).send({"type": "set_name", "name": "Ada"})

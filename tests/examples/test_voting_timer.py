@@ -4,7 +4,7 @@ import pytest
 
 from ftweb.errors import RequestError
 from ftweb.testing import play
-from tests.examples.conftest import EXAMPLES, ada
+from tests.examples.conftest import EXAMPLES, ada, changes_host
 from tests.examples.test_voting_app import PLANETS, create, refused_vote, tally, vote
 from tests.examples.test_voting_lessons import KEY, committed, do, name, scores
 
@@ -17,6 +17,7 @@ def replay(room):
     return ada(room).send({"type": "vote", "poll_id": "p1", "choice": "1"}, replayed=True)
 
 
+@changes_host
 def test_it_closes_by_itself_after_a_second_of_grace(voting):
     create(voting, seconds=20)
     voting.pages[0].leave()

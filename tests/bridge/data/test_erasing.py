@@ -68,6 +68,7 @@ async def open_page(script, bridge, teacher):
             value = await serve(request)
 
     try:
+        node.stdin.write(b'{"open": ""}\n')
         await node.stdout.readline()
         await call("sealInPython")
         yield call

@@ -1,6 +1,5 @@
 // What the buttons of the presenter's page call. The files in calls/ add more, by topic.
 
-import { flushCompileCache } from "node:module";
 import { ask, connection } from "./runtime.js";
 import further from "all-calls";
 import { sendList } from "web/classes/class-store";
@@ -46,9 +45,12 @@ const CALLS = {
   },
 };
 
-void attachConnection(connection);
-flushCompileCache(); // Node would do so at its exit, but it is killed
-for (let result = null; ;) {
-  const [name, ...given] = await ask({ result });
-  result = (await CALLS[name](...given)) ?? null;
+async function serveCalls() {
+  for (let result = null; ;) {
+    const [name, ...given] = await ask({ result });
+    result = (await CALLS[name](...given)) ?? null;
+  }
 }
+
+void attachConnection(connection);
+void serveCalls();

@@ -1,28 +1,20 @@
 """The presenter's own modules under Node, connected to the app's real handlers."""
 
 import base64
-import functools
 import json
 import os
 import re
 import subprocess
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 
-from ftweb.app import load_app
 from ftweb.errors import RequestError
 from ftweb.files import describe
 from ftweb.testing import play
-from tests.examples.conftest import EXAMPLES
+from tests.examples.conftest import EXAMPLES, load_voting
 
 VOTING = EXAMPLES / "voting"
 VERSION = 9
 """That of the app's state."""
-
-
-@functools.cache
-def load_voting():
-    """Import the app once for all schools: that is a third of a test's time."""
-    return load_app(VOTING)
 
 
 def join_codes(roll):
@@ -34,6 +26,58 @@ def join_codes(roll):
         key: one | {"code": codes[key]} if key in codes else one
         for key, one in roll.get("_students", {}).items()
     }
+
+
+class Tab:
+    """A Node process that runs ``tab.js``, with one page at a time.
+
+    Attributes:
+        is_in_call: a call has not returned. After that, nobody knows what is left in the pipes.
+    """
+
+    def __init__(self, script, environment):
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "encoding": "utf-8"}
+        self._node = subprocess.Popen(["node", script], env=environment, **pipes)
+        self.environment, self.is_in_call = environment, False
+
+    def write(self, message):
+        print(json.dumps(message), file=self._node.stdin, flush=True)
+
+    def read(self):
+        """Return the next line, which is empty if the page has failed."""
+        return self._node.stdout.readline()
+
+    def close_page(self):
+        """Leave the process to the next school, if it is sound."""
+        with suppress(BrokenPipeError):
+            if not self.is_in_call:
+                self.write({"close": True})
+                if self.read() == "closed\n":
+                    IDLE_TABS.append(self)
+                    return
+        self.end()
+
+    def end(self):
+        with suppress(BrokenPipeError), self._node:
+            self._node.kill()
+
+
+IDLE_TABS: list[Tab] = []
+
+
+def take_tab(script):
+    """Return an idle tab that has the test's variables, such as its time zone, or a new one."""
+    environment = os.environ | {"NODE_COMPILE_CACHE": str(script.parent), "PYTEST_CURRENT_TEST": ""}
+    for tab in IDLE_TABS:
+        if tab.environment == environment:
+            IDLE_TABS.remove(tab)
+            return tab
+    return Tab(script, environment)
+
+
+def end_idle_tabs():
+    while IDLE_TABS:
+        IDLE_TABS.pop().end()
 
 
 class School(ExitStack):
@@ -55,14 +99,12 @@ class School(ExitStack):
         self._start(state, version)
 
     def _start(self, state, version):
-        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "encoding": "utf-8"}
-        command = ["node", self._script, self.key]
-        environment = os.environ | {"NODE_COMPILE_CACHE": str(self._script.parent)}
-        self._node = self.enter_context(subprocess.Popen(command, env=environment, **pipes))
-        self.callback(self._node.kill)
+        self._tab = take_tab(self._script)
+        self.callback(self._tab.close_page)
+        self._tab.write({"open": self.key})
         self.room = self.enter_context(play(load_voting(), state=state, version=version))
         self.teacher, self._phones = self.room.join("teacher", presenter=True), {}
-        self._node.stdout.readline()
+        self._tab.read()
 
     def restart(self, state=None):
         """Only the saved state, or the given one, and the archive's files are left."""
@@ -137,13 +179,14 @@ class School(ExitStack):
     def page(self, *call):
         """Call a function of ``page.js``, and serve it until it returns."""
         answer = {"value": call}
+        self._tab.is_in_call = True
         while True:
             facts = {"state": self.teacher.state, "now": self.room.time, "address": self.address}
-            line = json.dumps(answer | facts)
-            print(line, file=self._node.stdin, flush=True)
-            request = json.loads(self._node.stdout.readline() or "null")
+            self._tab.write(answer | facts)
+            request = json.loads(self._tab.read() or "null")
             assert request, f"The page failed in {call}: see its output."
             if "result" in request:
+                self._tab.is_in_call = False
                 return request["result"]
             try:
                 answer = {"value": self._serve(request)}

@@ -1,19 +1,22 @@
 // Stands in for the browser and for /ftweb/*. Requests go to page.py, a line of JSON each.
+// `tab` is that of tab.js.
 
 import { createHash } from "node:crypto";
-import { createInterface } from "node:readline";
 
 export * from "../../../static/src/entry/answers";
 
-globalThis.document = { documentElement: { lang: "en" }, addEventListener() {} };
-globalThis.location = new URL("http://localhost/");
-Object.defineProperty(globalThis, "navigator", { value: { language: "en", languages: [] } });
-globalThis.history = {};
-globalThis.addEventListener = () => {};
+/** The laptop's, for its seals. */
+export const { key } = tab;
+/** Replaces a global variable until the page is closed. */
+export const setGlobal = (name, value) => tab.setGlobal(name, value);
 
-const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+setGlobal("document", { documentElement: { lang: "en" }, addEventListener() {} });
+setGlobal("location", new URL("http://localhost/"));
+setGlobal("navigator", { language: "en", languages: [] });
+setGlobal("history", {});
+setGlobal("addEventListener", () => {});
+
 const listeners = [];
-const key = process.argv[2] ?? "";
 let time = 0;
 
 let last = Promise.resolve();
@@ -26,8 +29,7 @@ export function ask(request) {
 }
 
 async function exchange(request) {
-  console.log(JSON.stringify(request));
-  const { state, now, address, error, value } = JSON.parse((await lines.next()).value);
+  const { state, now, address, error, value } = await tab.exchange(request);
   connection.joinUrl = address ? `${address}/#join=token` : "";
   time = now ?? Date.now() / 1000;
   for (const listener of listeners) listener(state);

@@ -1,12 +1,13 @@
 // What saving and dropping a lesson file or a term file call. A file travels in base 64.
 
+import { key } from "../runtime.js";
 import { addOffers } from "web/merge/add";
 import { collectOwn } from "web/merge/collect";
 import { compareCollection } from "web/merge/compare";
 import { readFile, writeFile } from "web/formats/file-formats";
 import { checkSavedFile, collectTerm, takeOutTerm } from "web/merge/taking-out";
 
-const secret = `secret of ${process.argv[2]}`;
+const secret = `secret of ${key}`;
 const toFile = (text, name = "dropped.zip") => new File([Buffer.from(text, "base64")], name);
 const toText = async (blob) => Buffer.from(await blob.arrayBuffer()).toString("base64");
 const compare = async (text) => compareCollection(await readFile(toFile(text), { secret }));
@@ -40,7 +41,7 @@ export default {
   /** Adds all that a file offers, and returns the problems. */
   async addFile(text) {
     const comparison = await compare(text);
-    const keys = new Set(comparison.offers.map(({ key }) => key));
+    const keys = new Set(comparison.offers.map((offer) => offer.key));
     return [...comparison.problems, ...(await addOffers(comparison, keys)).problems];
   },
 };

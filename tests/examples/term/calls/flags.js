@@ -1,5 +1,6 @@
 // What the page does with the flags in the browser's storage when it starts.
 
+import { setGlobal } from "../runtime.js";
 import { getFlag, openFlags } from "web/model/flags";
 import { upgradeFlags } from "web/model/flags-upgrade";
 
@@ -12,7 +13,7 @@ export default {
       setItem: (key, text) => items.set(key, text),
       removeItem: (key) => items.delete(key),
     };
-    Object.defineProperty(globalThis, "localStorage", { value, configurable: true });
+    setGlobal("localStorage", value);
     await upgradeFlags();
     return items.get("voting-flags");
   },

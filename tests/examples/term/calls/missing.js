@@ -1,6 +1,6 @@
 // A laptop that lacks some of the archive's files.
 
-import { ask, connection, errors } from "../runtime.js";
+import { ask, connection, errors, setGlobal } from "../runtime.js";
 import { editClass, loadClass, MissingLessonsError, sendList } from "web/classes/class-store";
 import { addStudents } from "web/classes/list-edits";
 import { loadMarkedRun, loadTerm } from "web/results/loading";
@@ -21,10 +21,10 @@ export default {
   askBridgeForFiles() {
     errors.areExpected = true;
     connection.status = () => ({ bridge: "http://laptop", bridges: ["laptop"] });
-    globalThis.fetch = async ({ pathname }) => {
+    setGlobal("fetch", async ({ pathname }) => {
       const complete = await ask({ status: pathname.split("/")[3] });
       return complete ? Response.json({ complete }) : new Response("", { status: 404 });
-    };
+    });
   },
   trySendList: () => findRefusal(sendList()),
   tryTerm: (name) => findRefusal(loadTerm(name)),
