@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import atexit
+import functools
 import gzip
 import hashlib
 import json
 import re
 import shutil
 import subprocess
+import tempfile
 from collections import Counter
 from pathlib import Path
 from typing import Any
@@ -43,36 +46,41 @@ REFERENCE = PAGES.parents[2] / "docs" / "reference/voting-api.md"
 README = PAGES.parent / "README.md"
 
 
-def prepare_script(folder: Path, script: str) -> Path:
-    """Write a module script beside a copy of the pages' modules, unless that has been done."""
-    path = folder / f"script-{hashlib.sha256(script.encode()).hexdigest()[:12]}.js"
-    if path.exists():
-        return path
-    if not (folder / "lib").exists():
-        shutil.copytree(PAGES, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("built"))
-        (folder / "package.json").write_text('{"type": "module"}')
+@functools.cache
+def copy_pages() -> Path:
+    """Return a copy of the pages' modules, which all scripts of this process share."""
+    folder = Path(tempfile.mkdtemp(prefix="ftweb-pages-"))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    shutil.copytree(PAGES, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("built"))
+    shutil.copytree(PAGES.parent / "web", folder / "web")
+    paths = {"/lib/*": ["./lib/*"], "/ftweb/answers.js": [str(ANSWERS)]}
+    (folder / "tsconfig.json").write_text(json.dumps({"compilerOptions": {"paths": paths}}))
+    (folder / "package.json").write_text('{"type": "module"}')
+    return folder
+
+
+@functools.cache
+def prepare_script(script: str) -> Path:
+    """Write a module script beside the copy of the pages' modules."""
+    path = copy_pages() / f"script-{hashlib.sha256(script.encode()).hexdigest()[:12]}.js"
     path.write_text(
         'import { readFileSync } from "node:fs";\n'
         "const given = JSON.parse(readFileSync(0, 'utf8'));\n"
         f"{script}\n"
     )
     if re.search(r"\./(web/|lib/marks|lib/numbers)|/ftweb/answers", script):
-        paths = {"/lib/*": ["./lib/*"], "/ftweb/answers.js": [str(ANSWERS)]}
-        if not (folder / "web").exists():
-            shutil.copytree(PAGES.parent / "web", folder / "web")
-        (folder / "tsconfig.json").write_text(json.dumps({"compilerOptions": {"paths": paths}}))
         options = f"--bundle --platform=node --format=esm --allow-overwrite --outfile={path.name}"
-        subprocess.run([ESBUILD, path.name, *options.split()], cwd=folder, check=True)
+        subprocess.run([ESBUILD, path.name, *options.split()], cwd=path.parent, check=True)
     return path
 
 
 def run(tmp_path: Path, script: str, given: Any) -> Any:
-    """Run a module script beside the pages' modules, with ``given`` as its input."""
+    """Run a module script in a folder. It can import the pages' modules, and reads ``given``."""
     node = shutil.which("node")
     assert node is not None, "Node is needed, as for building the runtime"
-    path = prepare_script(tmp_path, script)
+    tmp_path.mkdir(parents=True, exist_ok=True)
     done = subprocess.run(
-        [node, path.name], input=json.dumps(given), cwd=tmp_path, text=True, encoding="utf-8",
+        [node, prepare_script(script)], input=json.dumps(given), cwd=tmp_path, encoding="utf-8",
         capture_output=True, check=False, timeout=30,
     )  # fmt: skip
     assert done.returncode == 0, done.stderr

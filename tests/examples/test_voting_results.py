@@ -10,6 +10,7 @@ import io
 import json
 import random
 import re
+import shutil
 from pathlib import Path
 from typing import Any
 
@@ -153,9 +154,9 @@ def test_a_workbook_has_each_text_as_it_was_typed(tmp_path: Path) -> None:
         {"name": "Q & A", "rows": [texts, [7, "", -0.5]]},
         {"name": "لكل طالب", "rows": [["bell \x07, half \ud83d"]]},
     ]
-    (tmp_path / "xlsx.js").write_bytes(XLSX.read_bytes())
-    script = """
-        import { toXlsx } from "./xlsx.js";
+    module = shutil.copy(XLSX, tmp_path / "xlsx.mjs")
+    script = f"import {{ toXlsx }} from {json.dumps(module.as_uri())};"
+    script += """
         const refused = [[], [""], ["a/b"], ["x".repeat(32)], ["a", "A"], ["'a"]].map(names => {
             try { toXlsx(names.map(name => ({ name, rows: [] }))); } catch ({ name }) { return name;
             }
