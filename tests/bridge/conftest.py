@@ -9,11 +9,12 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
+import functools
 import json
 import random
 import secrets
 import time
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -25,7 +26,7 @@ from websockets.asyncio.client import ClientConnection
 
 from ftweb.app import Effect, Server, init_server
 from ftweb.bridge import BridgeConfig, Started, serve
-from ftweb.bridge.base.bundle import make_bundle
+from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.config import load_bridge_id
 from ftweb.client.presenter_keys import TokenKeys
 from ftweb.client.socket import ClientSocket, SocketClosedError
@@ -55,6 +56,15 @@ KEEPALIVE = 2**40
 
 QUICK = Settings(settle=300.0)
 """Node settings that spare the tests some waiting."""
+
+EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
+
+_bundle_example = functools.cache(make_bundle)
+
+
+def bundle_app(app_dir: Path) -> Bundle:
+    """Return an app's bundle. No test changes an example, so its megabytes are read only once."""
+    return (_bundle_example if app_dir.parent == EXAMPLES else make_bundle)(app_dir)
 
 
 async def eventually[T](read: Callable[[], T], *, patience: float = PATIENCE) -> T:
@@ -446,7 +456,7 @@ class Bridge:
         config = dataclasses.replace(
             self.config,
             app_dir=None,
-            bundle=make_bundle(self.config.app_dir),
+            bundle=bundle_app(self.config.app_dir),
             data_dir=data_dir,
             bridge_id=load_bridge_id(data_dir),
             links=tuple(bridge.origin for bridge in (self, *others)),
@@ -468,6 +478,13 @@ class Bridge:
         async with asyncio.timeout(PATIENCE):
             while (await self.health())["clients"] != count:  # noqa: ASYNC110 - over HTTP
                 await asyncio.sleep(0.02)
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _examples_are_bundled_once() -> Iterator[None]:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("ftweb.bridge.server.make_bundle", bundle_app)
+        yield
 
 
 @pytest.fixture
