@@ -28,7 +28,7 @@ GUARANTEES = {
     ],
     "In order": [
         "e2e/test_takeover.py::test_two_takeovers_in_a_row",
-        "e2e/test_takeover.py::test_killing_the_hosts_browser",
+        "e2e/test_takeover.py::test_votes_sent_just_as_the_host_dies_count_once",
     ],
     "Linearizable requests": [
         "simulation/schedule/test_run.py::test_requests_are_linearizable",

@@ -18,7 +18,6 @@ import shlex
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
@@ -29,6 +28,7 @@ from typing import Any, Self
 from playwright.async_api import Locator, Page, Playwright, async_playwright
 
 from ftweb.raft import Settings
+from tests.e2e.script import run_script
 from tests.e2e.settling import LOOK, unsettled
 from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.device import AnyDevice, AnyPage
@@ -385,6 +385,8 @@ class Classroom:
                 tab = await self.open(device)
             await tab.until("s.ready && s.hostId", 60)
 
+        if not self.tabs:  # as in a class. A phone that came first would host for three seconds.
+            await back(self.laptop)
         await asyncio.gather(*(back(device) for device in self.devices))
         await self.laptop_hosts()
         # Only now, since a bridge would send them pages that are not members yet.
@@ -518,10 +520,7 @@ class Classroom:
         bridge = at or self.bridge
         host = bridge.host if presenter else self.lan.host("latecomer")
         url = bridge.presenter_url if presenter else bridge.join_url
-        path = Path(__file__).with_name("script.py")
-        said = await asyncio.to_thread(host.run, sys.executable, path, url, json.dumps(messages))
-        got: dict[str, Any] = json.loads(said)
-        return got
+        return await run_script(host, url, messages)
 
 
 @contextlib.asynccontextmanager

@@ -44,7 +44,8 @@ class Scene:
     fresh: bool = field(default=False, compare=False)
     """The test needs a lesson in which nothing has happened yet."""
     spoils: bool = field(default=False, compare=False)
-    """No test can follow it in its lesson, as when most voters are killed."""
+    """No test follows it in its lesson, as when most voters are killed. It runs last, so the mark
+    also saves restoring the class after a lesson's only test that kills its host."""
 
 
 def scene(app: Path, **details) -> pytest.MarkDecorator:

@@ -91,12 +91,17 @@ async def rooms(shared: Rooms) -> AsyncIterator[Rooms]:
     assert shared.problems() == []
 
 
-async def test_closing_the_hosts_tab(rooms: Rooms) -> None:
-    await takeover.test_closing_the_hosts_tab(rooms)
-
-
-async def test_killing_the_hosts_browser(rooms: Rooms) -> None:
-    await takeover.test_killing_the_hosts_browser(rooms)
+@pytest.mark.parametrize("end", [Classroom.close_tab, Classroom.kill_browser])
+async def test_a_phone_in_the_other_room_takes_over(rooms: Rooms, end) -> None:
+    phones = rooms.phone_tabs
+    term = (await phones[0].status())["term"]
+    async with voting(rooms, phones) as outcome:
+        await end(rooms, rooms.presenter)
+        host = await rooms.host_tab()
+        await takeover._some_more_votes(phones)
+    outcome.assert_in_order()
+    assert host in phones
+    assert (await host.status())["term"] > term
 
 
 async def test_one_server_is_cut_off_and_later_slow(rooms: Rooms) -> None:

@@ -158,6 +158,7 @@ async def test_a_download_outlives_its_bridge_a_pause_and_a_removal(
     await shared(two, path.name)
 
 
+@scene(FILES, phones=2, spoils=True)
 async def test_downloads_survive_the_tab_that_shared_the_file(
     classroom: Classroom, tmp_path: Path
 ) -> None:

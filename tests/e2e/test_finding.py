@@ -99,7 +99,7 @@ async def test_a_false_bridge_gets_nothing_even_with_the_real_proof(classroom: C
     assert heard == ["GET /ftweb/proof"] * 2
 
 
-@scene(LEDGER, spoils=True)
+@scene(LEDGER, phones=2, spoils=True)
 async def test_votes_outlast_all_tabs_being_closed(classroom: Classroom):
     classroom.bridge.kill()
     await classroom.close_tab(classroom.presenter)
@@ -169,11 +169,11 @@ async def test_a_quiz_is_rescued_and_the_first_laptop_joins_later(classroom: Cla
     assert (await teacher.status())["notices"] == []
 
 
-@scene(VOTING, phones=3, fresh=True, spoils=True)
+@scene(VOTING, phones=2, fresh=True, spoils=True)
 async def test_a_quiz_is_rescued_onto_a_laptop_with_forty_prepared_questions(
     classroom: Classroom, tmp_path
 ):
-    lost, teacher, (ada, ben, _) = classroom.bridge, classroom.presenter, classroom.phone_tabs
+    lost, teacher, (ada, ben) = classroom.bridge, classroom.presenter, classroom.phone_tabs
     classroom.lan.demand_hosts()
     home, backup = Bridge(classroom.lan.host("laptop2"), VOTING, port=lost.port), tmp_path / "b.zip"
     lost.host.run(*classroom.lan.ftweb, "backup", backup, "--data", lost.data)

@@ -247,6 +247,7 @@ async def test_curl_resumes_events_from_the_last_id(classroom: Classroom, tmp_pa
     assert ids_of(said.decode())[:5] == list(range(last + 1, last + 6))
 
 
+@scene(REFERENCE, phones=2, spoils=True)
 async def test_a_browser_resumes_events_automatically(classroom: Classroom) -> None:
     # A window of its own: a tab would hide the phone's page, and so lose a second voter.
     device = classroom.phones[0]

@@ -11,7 +11,7 @@ import pytest
 from tests.e2e.classroom import APPS, until
 from tests.e2e.scenes import scene
 
-pytestmark = scene(APPS / "timers")
+pytestmark = scene(APPS / "timers", phones=2)
 
 SECOND_VERSION = """
 @server.upgrade(2)
@@ -74,7 +74,7 @@ async def test_a_job_that_hangs_is_given_up_and_named(classroom):
     await until(named)
 
 
-@scene(APPS / "timers", spoils=True)
+@scene(APPS / "timers", phones=2, spoils=True)
 async def test_a_job_outlives_a_restart_with_an_upgrade(classroom, tmp_path):
     classroom.bridge.app = shutil.copytree(classroom.bridge.app, tmp_path / "timers")
     phone, code = classroom.phone_tabs[0], classroom.bridge.app / "app.py"

@@ -58,6 +58,7 @@ async def test_engines_with_webrtc_open_channels_to_each_other(classroom: Classr
         await tab.until("s.channels === x", argument=len(able) - 1 if tab in able else 0)
 
 
+@scene(LEDGER, **THREE_ENGINES, spoils=True)
 async def test_each_engine_takes_over_in_turn(classroom: Classroom) -> None:
     phones = _phones(classroom)
     before = await classroom.presenter.status()

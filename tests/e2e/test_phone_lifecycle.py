@@ -61,12 +61,14 @@ async def _cast_marker_vote(tab: Tab, number: int) -> None:
     assert sent == {"accepted": True}
 
 
-async def test_a_hosting_phone_that_is_hidden_hands_over(classroom: Classroom) -> None:
-    """``tests/raft/test_leadership.py`` checks that it does so at once."""
+async def test_a_phone_takes_over_from_a_closed_tab_and_hands_over_when_hidden(
+    classroom: Classroom,
+) -> None:
+    """``tests/raft/test_leadership.py`` checks that it hands over at once."""
     in_front = await classroom.cover_phones()
-    hidden = await _phone_hosts(classroom)
-    others = [tab for tab in classroom.phone_tabs if tab is not hidden]
     async with voting(classroom, classroom.phone_tabs) as outcome:
+        hidden = await _phone_hosts(classroom)
+        others = [tab for tab in classroom.phone_tabs if tab is not hidden]
         await in_front[hidden].bring_to_front()
         host = await classroom.host_tab(besides=[hidden])
         assert host in others

@@ -16,6 +16,7 @@ from ftweb.limits import JOIN_CODE_FIRST, JOIN_CODE_GUESSES
 from tests.bridge.certificates import make_certificate
 from tests.e2e.classroom import APPS, ROOT, Classroom, until
 from tests.e2e.ledger import voting
+from tests.e2e.script import run_script
 from tests.lan.lan import Lan, MissingError
 
 UPLOAD = """async () => {
@@ -131,9 +132,7 @@ async def test_a_class_that_reaches_only_the_proxy(name, tmp_path):
             await made.presenter.until("Object.keys(connection.state.ballots).length === 300")
 
             in_the_room = f"http://{laptop.address}:8765/#join={made.bridge.info['join_token']}"
-            script = (sys.executable, Path(__file__).with_name("script.py"), in_the_room)
-            ballot = '[{"type": "ballot", "choice": "B"}]'
-            await asyncio.to_thread(lan.host("in-room").run, *script, ballot)
+            await run_script(lan.host("in-room"), in_the_room, [{"type": "ballot", "choice": "B"}])
             await made.phone_tabs[0].until("Object.values(connection.state.ballots).includes('B')")
             assert "share" not in made.bridge.log.read_text()
 

@@ -38,27 +38,6 @@ async def test_phones_are_insecure_origins_and_the_laptop_hosts(classroom: Class
     assert status["quorum"] is True
 
 
-async def test_killing_the_hosts_browser(classroom: Classroom) -> None:
-    phones = classroom.phone_tabs
-    term = (await phones[0].status())["term"]
-    async with voting(classroom, phones) as outcome:
-        await classroom.kill_browser(classroom.presenter)
-        host = await classroom.host_tab()
-        await _some_more_votes(phones)
-    outcome.assert_in_order()
-    assert host in phones
-    assert (await host.status())["term"] > term
-
-
-async def test_closing_the_hosts_tab(classroom: Classroom) -> None:
-    phones = classroom.phone_tabs
-    async with voting(classroom, phones) as outcome:
-        await classroom.close_tab(classroom.presenter)
-        assert await classroom.host_tab() in phones
-        await _some_more_votes(phones)
-    outcome.assert_in_order()
-
-
 @pytest.mark.release(part="failover")
 async def test_reloading_the_hosts_tab_makes_a_new_node_that_hosts_again(
     classroom: Classroom,
@@ -131,11 +110,14 @@ async def test_votes_sent_just_as_the_host_dies_count_once(classroom: Classroom)
     """A burst right before and right after the kill: some die with the host before their entry
     is replicated, some after it is committed but before the reply is out."""
     phones = classroom.phone_tabs
+    term = (await phones[0].status())["term"]
     async with voting(classroom, phones, interval=4) as outcome:
         await classroom.kill_browser(classroom.presenter)
-        await classroom.host_tab()
+        host = await classroom.host_tab()
         await _some_more_votes(phones, 20)
     outcome.assert_in_order()
+    assert host in phones
+    assert (await host.status())["term"] > term
 
 
 @pytest.mark.release(part="failover")

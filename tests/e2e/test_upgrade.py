@@ -16,7 +16,7 @@ else:
 """
 
 
-@scene(LEDGER, spoils=True)
+@scene(LEDGER, phones=2, spoils=True)
 async def test_votes_without_the_laptop_reach_its_disk_before_pages_are_refused(
     classroom: Classroom, monkeypatch
 ):

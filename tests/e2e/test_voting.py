@@ -9,9 +9,7 @@ from __future__ import annotations
 import asyncio
 import csv
 import io
-import json
 import re
-import sys
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -21,6 +19,7 @@ from playwright.async_api import expect
 from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import VOTING, Classroom, Tab, until
 from tests.e2e.scenes import scene
+from tests.e2e.script import run_script
 
 pytestmark = scene(VOTING)
 
@@ -363,10 +362,8 @@ async def test_phones_on_another_network_of_the_laptop_join_by_its_other_address
         await expect(url).to_contain_text(f"http://198.51.100.9:{classroom.bridge.port}/")
         await expect(presenter.get(code).locator("svg")).to_have_count(1)
         await expect(presenter.get(code)).not_to_have_js_property("innerHTML", drawn)
-        script = Path(__file__).with_name("script.py")
         there = f"{await url.text_content()}#join={classroom.bridge.info['join_token']}"
-        joined = await asyncio.to_thread(phone.run, sys.executable, script, there, "[]")
-        assert "polls" in json.loads(joined)["state"]
+        assert "polls" in (await run_script(phone, there))["state"]
         await other.click()
         await expect(url).to_have_text(first or "")
     finally:

@@ -7,17 +7,21 @@
 from __future__ import annotations
 
 import contextlib
+import mmap
 import re
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import psutil  # type: ignore[import-untyped]  # it ships no type hints
 
 _KIND = re.compile(r"--(?:utility-sub-)?type=([\w.-]+)")
 
-_AT_ONCE = 2**24
+_AT_ONCE = 2**18
 """Bytes of memory that are read at once."""
+
+_PRESENT_OR_SWAPPED = 0b11 << 62
+"""These bits of a page's entry in ``pagemap``."""
 
 type Peaks = dict[str, float]
 """Peak size in MB of the largest process of each kind."""
@@ -63,19 +67,33 @@ def holds(pid: int, text: str) -> bool:
 
 def _holds(process: int, text: str) -> bool:
     wanted = (text.encode("ascii"), text.encode("utf-16-le"))
-    with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # it has exited
-        maps = Path(f"/proc/{process}/maps").read_text().splitlines()
-        with Path(f"/proc/{process}/mem").open("rb", buffering=0) as memory:
-            for place, rights, *_ in (line.split() for line in maps):
-                if rights.startswith("rw"):
-                    first, end = (int(each, 16) for each in place.split("-"))
-                    for begin in range(first, end, _AT_ONCE):
-                        with contextlib.suppress(OSError):  # the region was unmapped
-                            memory.seek(begin)
-                            seen = memory.read(min(_AT_ONCE + len(wanted[1]), end - begin))
-                            if any(each in seen for each in wanted):
-                                return True
+    with (
+        contextlib.suppress(FileNotFoundError, ProcessLookupError),  # it has exited
+        Path(f"/proc/{process}/mem").open("rb", buffering=0) as memory,
+    ):
+        for begin, end in _list_used_memory(process):
+            with contextlib.suppress(OSError):  # the region was unmapped
+                memory.seek(begin)
+                seen = memory.read(min(_AT_ONCE + len(wanted[1]), end - begin))
+                if any(each in seen for each in wanted):
+                    return True
     return False
+
+
+def _list_used_memory(process: int) -> Iterator[tuple[int, int]]:
+    """Yield where each writable piece begins, and where its region ends.
+
+    Most of a browser's anonymous memory has never been touched, so it holds only zeros.
+    """
+    maps = Path(f"/proc/{process}/maps").read_text().splitlines()
+    with Path(f"/proc/{process}/pagemap").open("rb", buffering=0) as pagemap:
+        for place, rights, _, _, inode, *_ in (line.split() for line in maps):
+            first, end = (int(each, 16) for each in place.split("-"))
+            for begin in range(first, end, _AT_ONCE) if rights.startswith("rw") else ():
+                pagemap.seek(begin // mmap.PAGESIZE * 8)
+                pages = memoryview(pagemap.read(_AT_ONCE // mmap.PAGESIZE * 8)).cast("Q")
+                if inode != "0" or any(page & _PRESENT_OR_SWAPPED for page in pages):
+                    yield begin, end
 
 
 def _processes(pid: int) -> list[int]:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import fcntl
 import os
-import socket
 import subprocess
 import sys
 import tempfile
@@ -55,8 +54,8 @@ class LocalHost(Host):
         groups = {process.pid for process in self._started}
         return [pid for pid in psutil.pids() if _group(pid) in groups]
 
-    def new_socket(self, kind: int = socket.SOCK_STREAM, protocol: int = 0) -> socket.socket:
-        return socket.socket(socket.AF_INET, kind, protocol)
+    def enter(self) -> None:
+        """Do nothing: every thread is on this host already."""
 
     def _cable(self, *words: str, tool: str = "ip") -> None:
         raise MissingError(NO_CABLE)
