@@ -1,54 +1,53 @@
 """What phones have confirmed without the laptop counts, although its app has changed meanwhile."""
 
 import pytest
-from playwright.async_api import async_playwright
 
-from tests.e2e.classroom import Classroom, until, with_mode
+from tests.e2e.classroom import until
 from tests.e2e.ledger import compare, report_of
-from tests.e2e.scenes import LEDGER
-from tests.lan.lock import only_class
-from tests.lan.one_machine import make_lan
+from tests.e2e.scenes import LEDGER, scene
+
+UPGRADE = 'server.upgrade(2)(lambda state: {**state, "is_new": True})\n'
 
 CHANGES = {
-    "edited": '"ledger",  # another bundle',
-    "upgraded": '"ledger", version=2,',
+    "edited": lambda source: source + "# another bundle\n",
+    "upgraded": lambda source: source.replace('"ledger",', '"ledger", version=2,') + UPGRADE,
 }
 
-UPGRADE = """
-if server.version == 2:
-    server.upgrade(2)(lambda state: {**state, "is_new": True})
-"""
+# A scene with code has a copy of the app, which the test may change.
+MODES = [
+    pytest.param(
+        mode, marks=scene(LEDGER, code=f"server.on_quorum_loss = {mode!r}", fresh=True, spoils=True)
+    )
+    for mode in ("continue", "wait")
+]
 
 
 @pytest.mark.parametrize("change", CHANGES)
-@pytest.mark.parametrize("mode", ["continue", "wait"])
-async def test_votes_of_phones_outlast_a_changed_app(tmp_path, mode, change):
-    app = with_mode(LEDGER, mode, tmp_path)
-    with only_class(), make_lan() as lan:
-        async with async_playwright() as playwright, Classroom(lan, playwright, app) as room:
-            await room.settled()
-            room.bridge.kill()
-            await room.kill_browser(room.presenter)
-            for tab in room.phone_tabs:
-                await tab.evaluate("votes.start(25)")
-            for tab in room.phone_tabs:
-                await tab.until("votes.acknowledged.length >= 10")
-            reports = [await report_of(tab) for tab in room.phone_tabs]
-            source = (app / "app.py").read_text().replace('"ledger",', CHANGES[change])
-            (app / "app.py").write_text(source + UPGRADE)
-            await room.bridge.start()
-            reader = room.phone_tabs[0]
-            for tab in room.phone_tabs:
-                await tab.until("s.bridge !== null && s.quorum")
+@pytest.mark.parametrize("mode", MODES)
+async def test_votes_of_phones_outlast_a_changed_app(classroom, mode, change):
+    bridge, tabs = classroom.bridge, classroom.phone_tabs
+    bridge.kill()
+    await classroom.kill_browser(classroom.presenter)
+    for tab in tabs:
+        await tab.evaluate("votes.start(25)")
+    for tab in tabs:
+        await tab.until("votes.acknowledged.length >= 10")
+    reports = [await report_of(tab) for tab in tabs]
+    source = bridge.app / "app.py"
+    source.write_text(CHANGES[change](source.read_text()))
+    await bridge.start()
+    reader = tabs[0]
+    for tab in tabs:
+        await tab.until("s.bridge !== null && s.quorum")
 
-            async def read_outcome():
-                await reader.send({"type": "ballot", "choice": "A"})
-                return compare(reports, await reader.evaluate("connection.state"))
+    async def read_outcome():
+        await reader.send({"type": "ballot", "choice": "A"})
+        return compare(reports, await reader.evaluate("connection.state"))
 
-            async def has_all():
-                return not (await read_outcome()).lost
+    async def has_all():
+        return not (await read_outcome()).lost
 
-            await until(has_all)
-            outcome = await read_outcome()
-            assert (outcome.doubled, outcome.invented) == ([], [])
-            assert await reader.evaluate("'is_new' in connection.state") == (change == "upgraded")
+    await until(has_all)
+    outcome = await read_outcome()
+    assert (outcome.doubled, outcome.invented) == ([], [])
+    assert await reader.evaluate("'is_new' in connection.state") == (change == "upgraded")
