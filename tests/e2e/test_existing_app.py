@@ -6,10 +6,12 @@ import asyncio
 import os
 import re
 import shutil
+import socket
 import sqlite3
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 import pytest
@@ -65,16 +67,19 @@ def dump(database) -> list[str]:
         return list(db.iterdump())
 
 
-def visit_gunicorn(laptop, project, packages) -> Visitor:
-    with laptop.popen(
-        *(sys.executable, "-B", "-m", "gunicorn", "--bind", "127.0.0.1:0", TARGET),
+def visit_gunicorn(project, packages) -> Visitor:
+    own = {"PYTHONPATH": os.fspath(packages), "PASSWORD": "sesame", "HOME": str(project), **ZONE}
+    with subprocess.Popen(
+        [sys.executable, "-B", "-m", "gunicorn", "--bind", "127.0.0.1:0", TARGET],
         stderr=subprocess.PIPE,
-        env={"PYTHONPATH": os.fspath(packages), "PASSWORD": "sesame", "HOME": str(project), **ZONE},
+        env=os.environ | own,
         cwd=project,
+        text=True,
     ) as process:
         try:
             found = next(filter(None, (re.search(r"0\.1:(\d+)", line) for line in process.stderr)))
-            visitor = Visitor(laptop, int(found[1]), ADDRESS)
+            visitor = Visitor(None, int(found[1]), ADDRESS)
+            visitor.connect = lambda: socket.create_connection(("127.0.0.1", int(found[1])), 30)
             visit_first(visitor)
             visit_again(visitor)
             return visitor
@@ -90,11 +95,18 @@ def project(tmp_path):
     return shutil.copytree(APPS / "existing", tmp_path / "blog")
 
 
-async def test_it_answers_and_saves_as_under_gunicorn(project, tmp_path):
+@pytest.fixture
+def under_gunicorn(project, tmp_path):
+    """The future visitor of a copy in ``usual``, whose slow views run while the site starts."""
     usual = shutil.copytree(project, tmp_path / "usual", ignore=shutil.ignore_patterns(".ftweb"))
+    with ThreadPoolExecutor() as pool:
+        yield pool.submit(visit_gunicorn, usual, packages_of(project))
+
+
+async def test_it_answers_and_saves_as_under_gunicorn(project, under_gunicorn, tmp_path):
     async with website(project, target=(TARGET, *OPTIONS), env=ZONE) as site:
         room, first = site.room, site.room.bridge
-        expected = await asyncio.to_thread(visit_gunicorn, first.host, usual, packages_of(project))
+        expected = await asyncio.wrap_future(under_gunicorn)
         visitor = Visitor(first.host, first.port, ADDRESS)
         term = (await first.healthz())["term"]
         await asyncio.to_thread(visit_first, visitor)
@@ -110,7 +122,7 @@ async def test_it_answers_and_saves_as_under_gunicorn(project, tmp_path):
             assert COMPANION.sub("", got) == wanted
         export = [sys.executable, "-m", "ftweb", "database", "export", tmp_path / "rows.db"]
         await asyncio.to_thread(subprocess.run, [*export, "--data", first.data], check=True)
-        assert dump(tmp_path / "rows.db") == dump(usual / "blog.db")
+        assert dump(tmp_path / "rows.db") == dump(tmp_path / "usual" / "blog.db")
         terminal = first.log.read_text()
     assert f'File "{project / "app.py"}", line' in terminal
     assert "app | ZeroDivisionError: as asked" in terminal
