@@ -5,6 +5,7 @@ The npm package works with Vite, and its adapters render the server's state.
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import re
@@ -59,11 +60,15 @@ def build(app: Path) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+@functools.cache
+def find_browser() -> str:
+    with sync_playwright() as playwright:
+        return find_headless_shell(playwright)  # may differ from Playwright's own
+
+
 def passed(app: Path, status: int = 0) -> str:
     """Run an app's own tests as its author would, and return pytest's output."""
-    with sync_playwright() as playwright:
-        path = find_headless_shell(playwright)  # may differ from Playwright's own
-    (app / "conftest.py").write_text(CONFTEST.format(path=path, flags=LAUNCH_FLAGS))
+    (app / "conftest.py").write_text(CONFTEST.format(path=find_browser(), flags=LAUNCH_FLAGS))
     done = subprocess.run(
         [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"],
         cwd=app,
