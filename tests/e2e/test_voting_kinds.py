@@ -6,7 +6,12 @@ from playwright.async_api import expect
 from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import VOTING
 from tests.e2e.scenes import scene
-from tests.e2e.test_voting_stage import LAPTOP, hall, vote, write  # noqa: F401 - a fixture
+from tests.e2e.shared_browser import ON_SHARED_LOOP, hall, shared_chromium
+from tests.e2e.test_voting_stage import LAPTOP, vote, write
+
+__all__ = ["hall", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 PLANETS = ["Mercury", "Venus", "Earth", "Mars"]
 PAIRS = {"Peru": "Lima", "Kenya": "Nairobi", "Norway": "Oslo"}
@@ -80,7 +85,7 @@ async def reveal(teacher, phone):
     await expect(phone.get_by_test_id("verdict")).to_contain_text("Correct")
 
 
-async def test_each_kind_is_written_answered_and_shown(hall):  # noqa: F811
+async def test_each_kind_is_written_answered_and_shown(hall):
     teacher, phone = await hall.open(presenter=True), await hall.open()
     for kind in FORMS:
         await compose(teacher, kind)

@@ -7,9 +7,12 @@ import pytest
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import check_page
-from tests.e2e.test_voting_stage import KEY, PLANETS, QUIZ, hall, option, write
+from tests.e2e.shared_browser import ON_SHARED_LOOP, hall, shared_chromium
+from tests.e2e.test_voting_stage import KEY, PLANETS, QUIZ, option, write
 
-__all__ = ["hall"]
+__all__ = ["hall", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 SMALL = {"width": 320, "height": 568}
 LARGE = {"width": 390, "height": 844}

@@ -7,8 +7,13 @@ from playwright.async_api import expect
 
 from tests.e2e.accessibility import check_page
 from tests.e2e.controls import check_controls
-from tests.e2e.test_voting_stage import LAPTOP, hall, named, vote  # noqa: F401 - a fixture
+from tests.e2e.shared_browser import ON_SHARED_LOOP, hall, shared_chromium
+from tests.e2e.test_voting_stage import LAPTOP, named, vote
 from tests.examples.test_voting_pages import LANGUAGES
+
+__all__ = ["hall", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 REMOTE = {"width": 390, "height": 844}
 STUDENTS = [f"{first} {last}" for first in ("Ada", "Ben", "Chen", "Dara", "Emil")
@@ -34,7 +39,7 @@ def lesson(count):
     return {"name": "why.md", "mimeType": "text/plain", "buffer": f"# {count}\n\n{text}".encode()}
 
 
-async def test_neither_another_place_nor_the_end_of_an_import_moves_a_button(hall):  # noqa: F811
+async def test_neither_another_place_nor_the_end_of_an_import_moves_a_button(hall):
     """A click is lost if its button moves between the press and the release."""
     page = await hall.open(presenter=True)
     get = page.get_by_test_id
@@ -65,7 +70,7 @@ RELEASE = pytest.mark.release(part="apps")
     "locale, has_axe",
     [("en", False), *(pytest.param(one, True, marks=RELEASE) for one in LANGUAGES)],
 )
-async def test_from_the_sample_lesson_to_the_term(hall, locale, has_axe):  # noqa: F811
+async def test_from_the_sample_lesson_to_the_term(hall, locale, has_axe):
     page = await hall.open(presenter=True, locale=locale)
     await page.set_viewport_size(LAPTOP)
     await page.evaluate(CONNECT)

@@ -3,12 +3,17 @@
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
-from tests.e2e.test_voting_stage import hall, vote  # noqa: F401 - a fixture
+from tests.e2e.shared_browser import ON_SHARED_LOOP, hall, shared_chromium
+from tests.e2e.test_voting_stage import vote
+
+__all__ = ["hall", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 WHY = "It had to be written like the right answer."
 
 
-async def ask_and_reveal(hall, teacher, phone, kind, fields, typed, others):  # noqa: F811
+async def ask_and_reveal(hall, teacher, phone, kind, fields, typed, others):
     await teacher.get_by_test_id("to-edit").click()
     await teacher.locator(f'[data-testid="kind"][data-kind="{kind}"]').click()
     for field, value in fields.items():
@@ -28,7 +33,7 @@ async def ask_and_reveal(hall, teacher, phone, kind, fields, typed, others):  # 
     await teacher.get_by_test_id("next").click()
 
 
-async def test_a_copied_answer_loses_its_mark_and_the_phone_says_why(hall):  # noqa: F811
+async def test_a_copied_answer_loses_its_mark_and_the_phone_says_why(hall):
     teacher, phone = await hall.open(presenter=True), await hall.open()
     stage, verdict = teacher.locator("#stage"), phone.get_by_test_id("verdict")
 
@@ -66,7 +71,7 @@ async def test_a_copied_answer_loses_its_mark_and_the_phone_says_why(hall):  # n
     await expect(teacher.get_by_test_id("correct-strict")).to_be_checked()
 
 
-async def test_the_lists_have_the_answers_of_an_earlier_round(hall):  # noqa: F811
+async def test_the_lists_have_the_answers_of_an_earlier_round(hall):
     teacher = await hall.open(presenter=True)
     await teacher.get_by_test_id("to-edit").click()
     await teacher.locator('[data-testid="kind"][data-kind="short"]').click()

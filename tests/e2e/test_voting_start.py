@@ -6,8 +6,13 @@ from types import SimpleNamespace
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PHONE, check_page
+from tests.e2e.shared_browser import ON_SHARED_LOOP, hall, shared_chromium
 from tests.e2e.test_voting_remote import add_picture_and_explanation, save_quiz_question
-from tests.e2e.test_voting_stage import hall, named, vote  # noqa: F401 - a fixture
+from tests.e2e.test_voting_stage import named, vote
+
+__all__ = ["hall", "shared_chromium"]
+
+pytestmark = ON_SHARED_LOOP
 
 LAPTOP = {"width": 1366, "height": 768}
 CONNECT = "async () => void (globalThis.c = await (await import('/ftweb/client.js')).connect())"
@@ -23,7 +28,7 @@ HOLD_THE_DOOR = """() => {
 }"""
 
 
-async def test_a_teacher_finds_her_way_from_one_class_to_the_next(hall):  # noqa: F811
+async def test_a_teacher_finds_her_way_from_one_class_to_the_next(hall):
     page = await hall.open(presenter=True)
     await page.set_viewport_size(LAPTOP)
     await expect(page.get_by_test_id("hosting")).to_have_text("The class needs the laptop")
@@ -37,7 +42,7 @@ async def test_a_teacher_finds_her_way_from_one_class_to_the_next(hall):  # noqa
     await addresses(await hall.open(presenter=True, locale="ar"))
 
 
-async def test_a_typed_class_stays_until_a_class_starts(hall):  # noqa: F811
+async def test_a_typed_class_stays_until_a_class_starts(hall):
     other = (await hall.do("create_lesson", title="Waves"))["lesson_id"]
     await hall.do("start_run", lesson_id="l0", name="9b")
     await hall.ask("rating", "How was it?")
@@ -62,7 +67,7 @@ async def test_a_typed_class_stays_until_a_class_starts(hall):  # noqa: F811
     await expect(get("today-class")).to_have_value("10a")
 
 
-async def test_a_page_that_opens_during_a_question_shows_it(hall):  # noqa: F811
+async def test_a_page_that_opens_during_a_question_shows_it(hall):
     await hall.ask("rating", "How was it?")
     page = await hall.open(presenter=True)
     await is_in(page, "present")
@@ -74,7 +79,7 @@ async def test_a_page_that_opens_during_a_question_shows_it(hall):  # noqa: F811
     await expect(page.get_by_test_id("to-start")).to_have_attribute("aria-current", "page")
 
 
-async def test_start_holds_back_a_code_that_it_may_replace(hall):  # noqa: F811
+async def test_start_holds_back_a_code_that_it_may_replace(hall):
     page = await hall.open(presenter=True)
     get = page.get_by_test_id
 
@@ -98,7 +103,7 @@ async def test_start_holds_back_a_code_that_it_may_replace(hall):  # noqa: F811
     await expect_code(is_shown=False)
 
 
-async def test_the_folded_settings_open_for_a_script_and_for_tab(hall):  # noqa: F811
+async def test_the_folded_settings_open_for_a_script_and_for_tab(hall):
     page = await hall.open(presenter=True)
     fold = page.get_by_role("button", name="Settings", exact=True)
     await expect(fold).to_have_attribute("aria-expanded", "false")
@@ -114,7 +119,7 @@ async def test_the_folded_settings_open_for_a_script_and_for_tab(hall):  # noqa:
     await expect(switches[0]).to_be_in_viewport(ratio=0.99)
 
 
-async def test_a_class_that_starts_while_the_sample_is_added_gets_it(hall):  # noqa: F811
+async def test_a_class_that_starts_while_the_sample_is_added_gets_it(hall):
     page = await hall.open(presenter=True)
     await page.get_by_test_id("today-class").fill("9a")
     await page.evaluate(PRESS, [".sample-offer button", "[data-testid=start-now]"])
@@ -124,7 +129,7 @@ async def test_a_class_that_starts_while_the_sample_is_added_gets_it(hall):  # n
     assert await page.evaluate(lesson) == ["9a", 6]
 
 
-async def test_phones_load_pictures_ahead_only_once_the_class_has_started(hall):  # noqa: F811
+async def test_phones_load_pictures_ahead_only_once_the_class_has_started(hall):
     page = await hall.open(presenter=True)
     await page.evaluate(CONNECT)
     teacher = SimpleNamespace(get=page.get_by_test_id)
@@ -136,7 +141,7 @@ async def test_phones_load_pictures_ahead_only_once_the_class_has_started(hall):
     await page.wait_for_function("() => c.state.run.locked?.length === 1")
 
 
-async def test_the_chosen_lesson_stays_when_the_class_before_is_ended(hall):  # noqa: F811
+async def test_the_chosen_lesson_stays_when_the_class_before_is_ended(hall):
     other = (await hall.do("create_lesson", title="Waves"))["lesson_id"]
     await hall.do("start_run", lesson_id="l0", name="9b")
     await hall.ask("rating", "How was it?")
@@ -152,7 +157,7 @@ async def test_the_chosen_lesson_stays_when_the_class_before_is_ended(hall):  # 
     await expect(get("today-lesson")).to_have_value(other)
 
 
-async def test_a_class_that_is_only_typed_gets_its_lesson_and_ends_settled(hall):  # noqa: F811
+async def test_a_class_that_is_only_typed_gets_its_lesson_and_ends_settled(hall):
     await hall.do("settings", names=True)
     page = await hall.open(presenter=True)
     await page.evaluate(CONNECT)
