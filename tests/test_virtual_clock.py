@@ -73,3 +73,19 @@ with closing(Repeater()) as repeater:
     root = Path(__file__).parents[1]
     said = subprocess.check_output([sys.executable, "-c", code], cwd=root, text=True)
     assert said.split() == ["True", str(not Path("/proc/thread-self/children").exists())]
+
+
+def test_nor_does_an_idle_server_of_forks():
+    code = """
+import os
+from tests.cli.fork_server import fork_command
+from tests.virtual_clock import has_children, has_working_children
+
+fork_command(["--version"], cwd=".", env=dict(os.environ)).communicate()
+while os.path.exists("/proc/thread-self/children") and has_working_children():
+    os.sched_yield()  # the process that has reported the fork's status is about to end
+print(has_children())
+"""
+    root = Path(__file__).parents[1]
+    said = subprocess.check_output([sys.executable, "-c", code], cwd=root, text=True, timeout=60)
+    assert said.split() == ["True"]

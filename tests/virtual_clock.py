@@ -13,7 +13,6 @@ import os
 import selectors
 import threading
 import time
-from pathlib import Path
 
 import pytest
 
@@ -30,6 +29,10 @@ REPEATER = repeater.__name__.encode()
 """This child works only while a thread of its parent waits for the answer. The one that ``play``
 starts outlives its test, and would hold all later ones to the real pace."""
 
+FORK_SERVER, CHILD_SERVER = b"/fork_server.py", b"/child_server.py"
+"""These outlive their test too. The first works while it has a fork, and the second while a command
+or another child waits for it."""
+
 
 def has_children():
     try:
@@ -39,17 +42,35 @@ def has_children():
     return True
 
 
+def read_proc(name):
+    """Without pathlib, since each wait of the loop reads several of these."""
+    with open(f"/proc/{name}", "rb", buffering=0) as file:  # noqa: PTH123
+        return file.read()
+
+
+def list_children(parent="self"):
+    """Return the ids of a process's children. Only Linux says which there are."""
+    threads = os.listdir(f"/proc/{parent}/task")  # noqa: PTH208
+    lists = (read_proc(f"{parent}/task/{thread}/children") for thread in threads)
+    return b" ".join(lists).decode().split()
+
+
+def is_working(child):
+    command = read_proc(f"{child}/cmdline")
+    if FORK_SERVER in command:
+        return bool(list_children(child))
+    return REPEATER not in command.split(b"\0") and CHILD_SERVER not in command
+
+
 def has_working_children():
-    """Return whether a child may be working. Only Linux says which children there are."""
+    """Return whether a child may be working."""
     if not has_children():
         return False
     try:
-        lists = Path("/proc/self/task").glob("*/children")
-        ids = [one for path in lists for one in path.read_text().split()]
-        commands = [Path("/proc", one, "cmdline").read_bytes().split(b"\0") for one in ids]
+        ids = list_children()
+        return not ids or any(map(is_working, ids))
     except OSError:  # a thread or a child has just ended
         return True
-    return not commands or any(REPEATER not in command for command in commands)
 
 
 @contextlib.contextmanager
