@@ -15,7 +15,7 @@ from urllib.parse import quote, unquote
 
 import pytest
 
-from ftweb.app.api.loader import HERE, KEPT, SITE
+from ftweb.app.api.loader import HERE, KEPT, SITE, TABS
 from tests.cli.conftest import SECONDS, Ftweb
 from tests.cli.test_native import Site
 
@@ -48,22 +48,29 @@ ENDINGS = ("/", "//", "/.", "/x/..", ".", "%20", "%00", ";x", "?x=/", "%3F", "#"
 HEADERS = ("", "", "Range: bytes=0-\r\n", "X-Original-URL: /about\r\n")
 
 
-def make_project(folder):
-    """Copy the project with Django, and give each file a content that names it."""
+def write_project(folder):
+    """Copy the project without Django, and give each file a content that names it."""
     shutil.copytree(Path(__file__).with_name("apps") / "reports", folder)
-    # Browser tests run the original, which then records where their data was.
-    ignored = shutil.ignore_patterns(HERE, "sites.json")
-    shutil.copytree(WITH_DJANGO / KEPT, folder / KEPT, ignore=ignored)
-    (folder / KEPT / HERE).mkdir()  # no link, or a new installation would replace the shared one
-    (folder / KEPT / HERE / SITE).symlink_to(WITH_DJANGO / KEPT / HERE / SITE)
-    shutil.copy(WITH_DJANGO / "requirements.lock", folder / KEPT / HERE)
-    shutil.copy(WITH_DJANGO / "requirements.txt", folder)
-    shutil.copy(WITH_DJANGO / "requirements.lock", folder / KEPT)
     for name in GUARDED + PUBLIC:
         (file := folder / "assets" / name).parent.mkdir(parents=True, exist_ok=True)
         file.write_text(f"Content of {name}", "utf-8")
     with contextlib.closing(sqlite3.connect(folder / "assets" / "memory.db")) as db:
         db.execute("CREATE TABLE member (name)")
+    return folder
+
+
+def make_project(folder, *, for_tabs=True):
+    """Write the project with Django. Unless a tab runs it, the tabs' packages can stay empty."""
+    write_project(folder)
+    # Browser tests run the original, which then records where their data was.
+    ignored = shutil.ignore_patterns(HERE, "sites.json", *[] if for_tabs else [SITE])
+    shutil.copytree(WITH_DJANGO / KEPT, folder / KEPT, ignore=ignored)
+    (folder / KEPT / TABS / SITE).mkdir(exist_ok=True)
+    (folder / KEPT / HERE).mkdir()  # no link, or a new installation would replace the shared one
+    (folder / KEPT / HERE / SITE).symlink_to(WITH_DJANGO / KEPT / HERE / SITE)
+    shutil.copy(WITH_DJANGO / "requirements.lock", folder / KEPT / HERE)
+    shutil.copy(WITH_DJANGO / "requirements.txt", folder)
+    shutil.copy(WITH_DJANGO / "requirements.lock", folder / KEPT)
     return folder
 
 
@@ -149,8 +156,9 @@ def list_leaks(usual, port, requests):
 @pytest.fixture(scope="module")
 def servers(tmp_path_factory):
     """The ports of gunicorn and of ftweb."""
-    project = make_project(tmp_path_factory.mktemp("guarded") / "memory-club")
+    project = write_project(tmp_path_factory.mktemp("guarded") / "memory-club")
     ftweb = Ftweb(project.parent)
+    ftweb.environment["PYTHONPATH"] = str(WITH_DJANGO / KEPT / HERE / SITE)  # as gunicorn has it
     try:
         with run_gunicorn(project) as usual:
             yield usual, Site(ftweb, "run", project).info["port"]
@@ -299,7 +307,7 @@ def test_which_patterns_keep_ftweb_from_serving_a_file(tmp_path):
 
 
 def test_a_database_is_kept_although_its_path_says_memory(ftweb):
-    project = make_project(ftweb.home / "memory-club")
+    project = make_project(ftweb.home / "memory-club", for_tabs=False)
     with (project / "club" / "settings.py").open("a") as settings:
         for name in (":memory:", "file:shared?mode=memory&cache=shared"):
             settings.write(f"DATABASES[{name!r}] = {{**DATABASES['default'], 'NAME': {name!r}}}\n")
