@@ -23,6 +23,8 @@ async def test_a_voter_is_told_when_a_provisional_vote_does_not_count(classroom:
         await tab.option(choice).click()
         await tab.get("my-vote").wait_for()
     await presenter.get("show-results").click()
+    await away.tally("1", 2).wait_for()  # or the split could keep the results from its side
+    await classroom.settled()
 
     # Each device has one voter: three of the five are here.
     here = [first.host, stays.device.host, also_stays.device.host]
