@@ -27,6 +27,11 @@ from ftweb.cli.checks.variables_in_source import MAY_READ, VariableReads, walk_a
 _INDENTED_IMPORT: Final = re.compile(rb"^[ \t]+(from [\w.]+ )?import ", re.MULTILINE)
 """Such an import may not have run yet, as in a view."""
 
+_NAME_IN_STRING: Final = re.compile(
+    rb"""["'](\w+(?:[.:]\w+)+)["']|(?:import_module|__import__)\(\s*["'](\w+)["']"""
+)
+"""It may name a module, or something in one, as Django's settings name a backend."""
+
 _MAPPING_MODULES: Final = ("os", "collections.abc", "_collections_abc")
 """Their functions stand between ``os.getenv(name)`` and the look-up itself."""
 
@@ -80,6 +85,8 @@ class VariableRecord:
             file for space in spaces if isinstance(file := space.get("__file__"), str)
         )
         waiting, seen = deque(imported), set(imported)
+        tops = [Path(one).absolute() for one in sys.path]
+        own_tops = [top for top in tops if self._name_file(str(top / "__init__.py"))]
         while waiting:
             if not ((file := waiting.popleft()).endswith(".py") and (own := self._name_file(file))):
                 continue
@@ -87,12 +94,14 @@ class VariableRecord:
                 source = Path(file).read_bytes()
                 may_read = MAY_READ.search(source)
                 may_lead_on = file not in imported or _INDENTED_IMPORT.search(source)
+                later = list(_list_named_files(source, own_tops))
                 if (may_read or may_lead_on) and (tree := parse_python(source)):
-                    found = {str(one) for one in _list_imported_files(tree, Path(file))} - seen
-                    seen |= found
-                    waiting += sorted(filter(os.path.isfile, found))
+                    later += _list_imported_files(tree, Path(file))
                     if may_read:
                         yield own, tree
+                found = set(map(str, later)) - seen
+                seen |= found
+                waiting += sorted(filter(os.path.isfile, found))
 
     def _note(self, name: str, frame: FrameType | None, *, is_set: bool) -> None:
         """Note a look-up if the app's code has made it directly, or spells the name out."""
@@ -133,7 +142,25 @@ def _list_imported_files(tree: ast.Module, file: Path) -> Iterator[Path]:
             package, level = getattr(node, "module", None) or "", getattr(node, "level", 0)
             tops = file.parents[level - 1 : level] if level else map(Path, sys.path)
             for top, alias in product(tops, node.names):
-                path = top
-                for part in filter(None, f"{package}.{alias.name}".split(".")):
-                    path /= part
-                    yield from (path.with_suffix(".py"), path / "__init__.py")
+                yield from _list_module_files(top, f"{package}.{alias.name}".split("."))
+
+
+def _list_named_files(source: bytes, tops: list[Path]) -> Iterator[Path]:
+    """Yield the files that a module's strings may lead to, once a framework imports them."""
+    names = {b"".join(groups).decode() for groups in _NAME_IN_STRING.findall(source)}
+    for top, name in product(tops, names):
+        parts = re.split("[.:]", name)
+        files = [*_list_module_files(top, parts)]
+        is_module = any(map(os.path.isfile, files[-2:]))
+        # Or "deploy.sh" would lead to deploy.py.
+        owners = filter(os.path.isfile, files[-4:-2])
+        word = re.compile(rb"\b%b\b" % parts[-1].encode())
+        if is_module or any(word.search(owner.read_bytes()) for owner in owners):
+            yield from files
+
+
+def _list_module_files(top: Path, parts: list[str]) -> Iterator[Path]:
+    """Yield the two files that each part of a dotted name may stand for."""
+    for part in filter(None, parts):
+        top /= part
+        yield from (top.with_suffix(".py"), top / "__init__.py")

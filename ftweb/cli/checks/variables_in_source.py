@@ -91,6 +91,25 @@ class VariableReads(PythonSource):
                 return data.decode(errors="replace")
         return self._texts.get(node.id, "") if isinstance(node, ast.Name) else ""
 
+    def _read_name(self, node: ast.expr) -> str:
+        """Return a variable's name. If only its beginning is known, ``*`` stands for the rest.
+
+        A known ending alone gives nothing: ``*_KEY`` would ask for other programs' secrets.
+        """
+        match node:
+            case ast.JoinedStr(parts):
+                texts = [self._read_name(part) or "*" for part in parts]
+            case ast.BinOp(left, ast.Add(), right):
+                texts = [self._read_name(part) or "*" for part in (left, right)]
+            case ast.FormattedValue(value):
+                return self._read_name(value)
+            case ast.BinOp(template, ast.Mod()) | ast.Call(ast.Attribute(template, "format")):
+                texts = [re.sub(r"[%{].*", "*", self._read_text(template))]
+            case _:
+                return self._read_text(node)
+        beginning, rest, _ = "".join(texts).partition("*")
+        return beginning and beginning + rest
+
     def _is_reader(self, node: ast.expr) -> bool:
         if isinstance(node, ast.Name) and node.id in self._functions:
             return self._is_helper(self._functions[node.id])
@@ -144,7 +163,7 @@ class VariableReads(PythonSource):
                 | ast.Call(func=reader, keywords=[ast.keyword("key", name), *_])
                 | ast.Subscript(value=reader, slice=name, ctx=ast.Load())
                 | ast.Compare(name, [ast.In() | ast.NotIn()], [reader])
-            ) if (text := self._read_text(name)) and self._is_reader(reader):
+            ) if (text := self._read_name(name)) and self._is_reader(reader):
                 yield text
 
     def _is_in_scan(self, node: ast.AST) -> bool:

@@ -75,9 +75,10 @@ def describe_laptop_variables(app_dir: Path, places: Places) -> str:
 
 
 def _match_reads(places: Places, names: Collection[str]) -> Iterator[tuple[str, tuple[str, int]]]:
-    """Yield those of the names that the app reads, with the place."""
+    """Yield those of the names that the app reads, with the place that is surest to read each."""
     for pattern, place in places.items():
-        yield from ((name, place) for name in sorted(names) if fnmatchcase(name, pattern))
+        matches = (name for name in sorted(names) if fnmatchcase(name, pattern))
+        yield from ((name, places.get(name, place)) for name in matches)
 
 
 def _list_env_files(app_dir: Path, places: Places, *, is_web_app: bool) -> list[Path]:

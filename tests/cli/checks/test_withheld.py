@@ -87,6 +87,11 @@ OTHER_SPELLINGS = {
     "DATABASE_URL": "def connect(): import dj_database_url; dj_database_url.config()",
     "CACHE_URL": 'def caches(env): return env.cache(default="locmemcache://")',
     "REPLICA_URL": 'def databases(env): return env.db("REPLICA_URL"), env.email(var="UNSET")',
+    "PAY_KEY": 'def view(kind): return os.getenv(f"PAY_{kind.upper()}", "dev")',
+    "TAX_KEY": 'TAX = "TAX_"; view = lambda kind: os.environ.get(TAX + kind + "EY")',
+    "SMS_KEY": 'SMS = "SMS"; view = lambda env: env(f"{SMS}_KEY")',
+    "FAX_KEY": 'def view(kind): return os.getenv("FAX_%s" % kind)',
+    "MAP_KEY": 'def view(kind): return os.getenv("MAP_{}".format(kind))',
     "MAIL__KEY": 'class Own(BaseSettings): env_nested_delimiter = "__"; mail: dict',
 }
 
@@ -96,10 +101,11 @@ def test_a_read_counts_however_it_is_spelled(ftweb):
     lines += [
         "def setting(name): return os.environ.get(name)",
         'def config(name): return {"OTHER_KEY": "Ada"}[name]',
+        'def any_key(service): return os.getenv(f"{service}_KEY"), os.getenv(f"{service}")',
         'def other_view(path): return path.startswith("OTHER_"), config("OTHER_KEY")',
     ]
     write(ftweb, {"blog.py": "\n".join(lines)})
-    shell = dict.fromkeys([*OTHER_SPELLINGS, "OTHER_KEY", "EMAIL_URL"], "value")
+    shell = dict.fromkeys([*OTHER_SPELLINGS, "OTHER_KEY", "EMAIL_URL", "SMS_OTHER"], "value")
     said = ftweb("check", "blog:app", **shell).stderr
     listed = {line.strip() for line in said.splitlines() if line.startswith("  ")}
     assert listed == {f"blog.py:{line}: {name}" for line, name in enumerate(OTHER_SPELLINGS, 2)}
@@ -136,6 +142,22 @@ def test_a_read_counts_in_a_module_that_only_a_view_imports(ftweb):
     write(ftweb, files)
     said = ftweb("check", "blog:app", MAIL_KEY="value", TOKEN="value").stderr
     assert "  mail/keys.py:2: MAIL_KEY\nAdd: --env MAIL_KEY\n" in said
+
+
+def test_a_read_counts_in_a_module_that_only_a_string_names(ftweb):
+    named = {"auth/backends.py": "LDAP", "tasks/mail.py": "MAIL", "jobs.py": "JOB", "pay.py": "PAY"}
+    blog = """
+BACKENDS = ["auth.backends.Backend", "tasks.mail", "jobs:Backend"]
+def view(): return importlib.import_module("pay"), open("deploy.sh"), "deploy"
+"""
+    files = {
+        file: f'import os\nclass Backend: key = os.getenv("{name}", "dev")'
+        for file, name in (named | {"deploy.py": "TOKEN"}).items()
+    }
+    write(ftweb, files | {"blog.py": blog + SITE})
+    said = ftweb("check", "blog:app", **dict.fromkeys([*named.values(), "TOKEN"], "value")).stderr
+    listed = {line.strip() for line in said.splitlines() if line.startswith("  ")}
+    assert listed == {f"{file}:2: {name}" for file, name in named.items()}
 
 
 def test_an_import_that_fails_without_the_variable_names_it(ftweb):
