@@ -53,7 +53,11 @@ _OPTIONS: Final = (
         "Every device that may host can read it.",
     ),
     click.option(
-        "--env-file", metavar="FILE", help="The same for all variables in a file such as .env."
+        "--env-file",
+        metavar="FILE",
+        multiple=True,
+        callback=lambda _context, _option, files: _take_only_file(files),
+        help="The same for all variables in one file such as .env.",
     ),
     click.option(
         "--requirements",
@@ -61,6 +65,13 @@ _OPTIONS: Final = (
         help="For MODULE:APP: its packages; default: requirements.txt or pyproject.toml.",
     ),
 )
+
+
+def _take_only_file(files: tuple[str, ...]) -> str | None:
+    """Return the file of ``--env-file``. Of several, click would keep only the last."""
+    if len(set(files)) > 1:
+        raise click.UsageError("--env-file takes one file. Copy them into one, and give that.")
+    return files[0] if files else None
 
 
 def web_app_options[F: Callable[..., None]](command: F) -> F:

@@ -1,7 +1,8 @@
 """Finds the environment variables that an app's own code reads, in the process of :mod:`.check`.
 
 The import shows those that are read at once, through whatever helper. The source of the app's
-modules shows those that a view would read, and those that a library finds by a rule. What a
+modules shows those that a view would read, and those that a library finds by a rule. If the
+app has a helper that reads whatever name it is given, each name that it spells out counts. What a
 package reads for itself, such as ``HTTPS_PROXY``, does not count.
 """
 
@@ -12,7 +13,7 @@ import os
 import re
 import sys
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from itertools import product
 from pathlib import Path
@@ -22,7 +23,13 @@ from typing import Any, Final
 from ftweb.app.api.loader import is_own
 from ftweb.app.disk.workspace import locate
 from ftweb.cli.checks.python_source import parse_python
-from ftweb.cli.checks.variables_in_source import MAY_READ, VariableReads, walk_app_code
+from ftweb.cli.checks.variables_in_source import (
+    ANY_NAME,
+    MAY_READ,
+    VariableReads,
+    find_spelled_names,
+    walk_app_code,
+)
 
 _INDENTED_IMPORT: Final = re.compile(rb"^[ \t]+(from [\w.]+ )?import ", re.MULTILINE)
 """Such an import may not have run yet, as in a view."""
@@ -31,6 +38,9 @@ _NAME_IN_STRING: Final = re.compile(
     rb"""["'](\w+(?:[.:]\w+)+)["']|(?:import_module|__import__)\(\s*["'](\w+)["']"""
 )
 """It may name a module, or something in one, as Django's settings name a backend."""
+
+_PACKAGE_IN_STRING: Final = re.compile(rb"""import_module\(\s*f?["']([\w.]+)\.[{%"']""")
+"""Any module of this package may be imported, as by ``import_module(f"shop.pay.{kind}")``."""
 
 _MAPPING_MODULES: Final = ("os", "collections.abc", "_collections_abc")
 """Their functions stand between ``os.getenv(name)`` and the look-up itself."""
@@ -59,12 +69,21 @@ class VariableRecord:
     def list_places(self) -> dict[str, tuple[str, int]]:
         """Return the file and line that first reads each name. A name may end in ``*``."""
         places = dict(self._places)
-        for own, tree in self._parse_own_modules():
-            with suppress(RecursionError):
-                for line, name in sorted(VariableReads(tree).find()):
-                    places.setdefault(name, (own, line))
+        sources = dict(self._read_own_modules())
+
+        def add_places(files: Iterable[str], find: Callable[[ast.Module], Iterable[Any]]) -> None:
+            for own in files:
+                with suppress(RecursionError):
+                    tree = parse_python(sources[own])
+                    for line, name in sorted(find(tree)) if tree else ():
+                        places.setdefault(name, (own, line))
+
+        readers = (own for own, source in sources.items() if MAY_READ.search(source))
+        add_places(readers, lambda tree: VariableReads(tree).find())
         for name, place in self._list_settings_fields():
             places.setdefault(name, place)
+        if places.pop(ANY_NAME, None):
+            add_places(sources, find_spelled_names)
         return places
 
     def _list_settings_fields(self) -> Iterator[tuple[str, tuple[str, int]]]:
@@ -78,8 +97,8 @@ class VariableRecord:
                 place = own, vars(settings).get("__firstlineno__", 1)
                 yield from ((name.upper(), place) for name in _list_variables(settings))
 
-    def _parse_own_modules(self) -> Iterator[tuple[str, ast.Module]]:
-        """Yield the app's modules that may read variables, also those that it imports later."""
+    def _read_own_modules(self) -> Iterator[tuple[str, bytes]]:
+        """Yield the app's modules with their source, also those that it imports later."""
         spaces = (getattr(module, "__dict__", {}) for module in list(sys.modules.values()))
         imported = dict.fromkeys(
             file for space in spaces if isinstance(file := space.get("__file__"), str)
@@ -92,13 +111,11 @@ class VariableRecord:
                 continue
             with suppress(OSError, ValueError, RecursionError):
                 source = Path(file).read_bytes()
-                may_read = MAY_READ.search(source)
+                yield own, source
                 may_lead_on = file not in imported or _INDENTED_IMPORT.search(source)
                 later = list(_list_named_files(source, own_tops))
-                if (may_read or may_lead_on) and (tree := parse_python(source)):
+                if may_lead_on and (tree := parse_python(source)):
                     later += _list_imported_files(tree, Path(file))
-                    if may_read:
-                        yield own, tree
                 found = set(map(str, later)) - seen
                 seen |= found
                 waiting += sorted(filter(os.path.isfile, found))
@@ -147,6 +164,9 @@ def _list_imported_files(tree: ast.Module, file: Path) -> Iterator[Path]:
 
 def _list_named_files(source: bytes, tops: list[Path]) -> Iterator[Path]:
     """Yield the files that a module's strings may lead to, once a framework imports them."""
+    for top, package in product(tops, _PACKAGE_IN_STRING.findall(source)):
+        folder = top.joinpath(*package.decode().split("."))
+        yield from (*folder.glob("*.py"), *folder.glob("*/__init__.py"))
     names = {b"".join(groups).decode() for groups in _NAME_IN_STRING.findall(source)}
     for top, name in product(tops, names):
         parts = re.split("[.:]", name)

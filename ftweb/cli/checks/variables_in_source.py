@@ -16,12 +16,20 @@ ENV_FILE: Final = ".env"
 NAMED_FILE: Final = "./"
 """Begins a name that is no variable's, but the path of such a file as the source spells it."""
 
+FILE_VALUES: Final = "dotenv_values()"
+"""Stands among the names for a call that takes values from an env file, not from variables."""
+
+ANY_NAME: Final = "any name"
+"""Stands among the names for a read whose name comes from elsewhere, as in a helper."""
+
 MAY_READ: Final = re.compile(rb"env|config|BaseSettings|expandvars")
 """Every way to read a variable has one of these words."""
 
 _ENV_PATH: Final = re.compile(
     r"(?!/)([\w.-]+/)*\.(env|flaskenv)([.-](?!example|sample|template|dist)[\w-]+)*"
 )
+
+_VARIABLE_NAME: Final = re.compile(r"[A-Z][A-Z0-9_]+")
 
 _ENVIRON: Final = "os.environ"
 
@@ -52,13 +60,33 @@ def walk_app_code(node: ast.AST) -> Iterator[ast.AST]:
         yield from walk_app_code(child)
 
 
+def find_spelled_names(tree: ast.Module) -> Iterator[tuple[int, str]]:
+    """Yield each line with a string that may be passed on as a variable's name, and that string.
+
+    A single word, such as the role "EDITOR", counts only as an argument or an item of a loop.
+    """
+    for node in walk_app_code(tree):
+        match node:
+            case ast.Call(_, arguments, options):
+                values = [*arguments, *(one.value for one in options)]
+            case ast.For(iter=items) | ast.comprehension(iter=items):
+                values = getattr(items, "elts", [])
+            case ast.Constant(str(text)) if "_" in text:
+                values = [node]
+            case _:
+                continue
+        for value in values:
+            if isinstance(value, ast.Constant) and _VARIABLE_NAME.fullmatch(str(value.value)):
+                yield value.lineno, str(value.value)
+
+
 class VariableReads(PythonSource):
     """The places where a file reads variables, by whatever names it has given to things."""
 
     def __init__(self, tree: ast.Module) -> None:
         super().__init__(tree)
         self._tree = tree
-        self._functions = {one.name: one for one in tree.body if isinstance(one, ast.FunctionDef)}
+        self._functions = {one.name for one in tree.body if isinstance(one, ast.FunctionDef)}
         self._texts: dict[str, str] = {}
         """The names that are assigned a string."""
         for node in self._nodes:
@@ -112,19 +140,9 @@ class VariableReads(PythonSource):
 
     def _is_reader(self, node: ast.expr) -> bool:
         if isinstance(node, ast.Name) and node.id in self._functions:
-            return self._is_helper(self._functions[node.id])
+            return False
         # As it is spelled too, since `env` and `config` may come from the app's own settings.
         return any(map(_READER.fullmatch, (self._name(node), ast.unparse(node))))
-
-    def _is_helper(self, function: ast.FunctionDef) -> bool:
-        """Whether a function passes its first argument to the environment's own readers."""
-        first = [one.arg for one in function.args.args[:1]]
-        for node in ast.walk(function):
-            match node:
-                case ast.Call(reader, [ast.Name(name), *_]) | ast.Subscript(reader, ast.Name(name)):
-                    if name in first and _READER.fullmatch(self._name(reader)):
-                        return True
-        return False
 
     def find(self) -> Iterator[tuple[int, str]]:
         """Yield each line that reads a variable, with its name. A name may end in ``*``."""
@@ -139,11 +157,7 @@ class VariableReads(PythonSource):
             case ast.Call(func=ast.Attribute(attr="from_prefixed_env"), args=arguments):
                 yield f"{next(_list_strings(*arguments, *node.keywords), 'FLASK')}_*"
             case ast.Call(func=reader) if _LOADER.fullmatch(self._name(reader)):
-                yield ENV_FILE
-                parts = [one for one in ast.walk(node) if isinstance(one, ast.Constant)]
-                parts.sort(key=lambda one: (one.lineno, one.col_offset))
-                if _ENV_PATH.fullmatch(path := "/".join(_list_strings(*parts))):
-                    yield NAMED_FILE + path  # as in BASE_DIR / "conf" / ".env"
+                yield from self._list_loaded(node)
             case ast.Constant(str(path)) if _ENV_PATH.fullmatch(path):
                 yield NAMED_FILE + path
             case ast.Call(reader, arguments, options) if self._name(reader) in _DEFAULT_NAMES:
@@ -154,7 +168,7 @@ class VariableReads(PythonSource):
             case ast.Call(
                 ast.Attribute(ast.Attribute(attr="config"), "update" | "from_mapping"), [source]
             ) if self._name(source) == _ENVIRON:
-                yield "SECRET_KEY"  # the setting that Flask itself must not lack
+                yield from (ANY_NAME, "SECRET_KEY")  # the setting that Flask itself must not lack
             case ast.Call(ast.Attribute(ast.Name(), "startswith"), [prefix]):
                 if (text := self._read_text(prefix)) and self._is_in_scan(node):
                     yield f"{text}*"
@@ -163,8 +177,21 @@ class VariableReads(PythonSource):
                 | ast.Call(func=reader, keywords=[ast.keyword("key", name), *_])
                 | ast.Subscript(value=reader, slice=name, ctx=ast.Load())
                 | ast.Compare(name, [ast.In() | ast.NotIn()], [reader])
-            ) if (text := self._read_name(name)) and self._is_reader(reader):
-                yield text
+            ) if self._is_reader(reader):
+                yield self._read_name(name) or ANY_NAME
+
+    def _list_loaded(self, call: ast.Call) -> Iterator[str]:
+        """Yield the names that stand for a call which reads an env file."""
+        yield ENV_FILE
+        paths = [*call.args[:1], *(one.value for one in call.keywords if one.arg != "encoding")]
+        parts = [one for path in paths for one in ast.walk(path) if isinstance(one, ast.Constant)]
+        parts.sort(key=lambda one: (one.lineno, one.col_offset))
+        if (path := "/".join(_list_strings(*parts))) and not path.startswith("/"):
+            yield NAMED_FILE + path  # as in BASE_DIR / "conf" / ".env"
+        around = (one for one in self._around(call) if isinstance(one, ast.expr))
+        is_merged = _ENVIRON in map(self._name, around)
+        if self._name(call.func).endswith("dotenv_values") and not is_merged:
+            yield FILE_VALUES
 
     def _is_in_scan(self, node: ast.AST) -> bool:
         """Whether a node is in a loop or a comprehension over the environment."""

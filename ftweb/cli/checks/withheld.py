@@ -10,16 +10,20 @@ import os
 from collections.abc import Collection, Iterator, Mapping
 from fnmatch import fnmatchcase
 from pathlib import Path, PurePosixPath
+from typing import Final
 
-from ftweb.app.web_app import read_web_app
+from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.bridge.base.environment import is_for_laptop_only, is_passed_on
 from ftweb.bridge.maintenance.check import quote_for_shell
-from ftweb.cli.checks.variables_in_source import ENV_FILE, NAMED_FILE
+from ftweb.cli.checks.variables_in_source import ENV_FILE, FILE_VALUES, NAMED_FILE
 from ftweb.cli.web_app import read_env_file
 from ftweb.errors import AppLoadError
 
 type Places = Mapping[str, tuple[str, int]]
 """The file and line that reads each variable."""
+
+_USUAL_PAIR: Final = (ENV_FILE, ".env.local")
+"""Apps load both, the second over the first."""
 
 
 def refuse_withheld_variables(app_dir: Path, places: Places, *, native: bool) -> None:
@@ -29,17 +33,46 @@ def refuse_withheld_variables(app_dir: Path, places: Places, *, native: bool) ->
         AppLoadError: ``option_missing``, with what to add.
     """
     web_app = read_web_app(app_dir)
-    given = () if web_app is None else web_app.environment
+    _refuse_missed_files(app_dir, places, web_app)
+    given = {} if web_app is None else web_app.environment
+    # Elsewhere the shell's value would win over an env file's, so that must not do so unasked.
+    settled = {name for name, value in given.items() if os.environ.get(name) == value}
+    settled |= set(() if web_app is None else web_app.variables)
     withheld = [
         name
-        for name in os.environ
-        if name not in given
-        and (not is_passed_on(name) or (is_for_laptop_only(name) and not native))
+        for name in os.environ.keys() - settled
+        if not is_passed_on(name) or (is_for_laptop_only(name) and not native and name not in given)
     ]
-    found = dict(_match_reads(places, withheld))
-    # Whoever names a file has chosen what the app gets.
-    is_chosen = web_app is not None and web_app.env_file
-    paths = [] if is_chosen else _list_env_files(app_dir, places, is_web_app=web_app is not None)
+    if not (found := dict(_match_reads(places, withheld))):
+        return
+    if web_app is not None:
+        options = quote_for_shell(*(word for name in found for word in ("--env", name)))
+        advice = f"Add: {options}\nEvery device that may host gets these values."
+    else:
+        advice = (
+            "An app.py gets only variables whose names begin with FTWEB_, and only with --native. "
+            "Use such a name, or put the setting into the code."
+        )
+    advice += "\nIf the site does not need the shell's value, unset the variable."
+    raise _make_error(found, "in this shell", advice)
+
+
+def _refuse_missed_files(app_dir: Path, places: Places, web_app: WebApp | None) -> None:
+    """Raise ``AppLoadError`` if the app would lack values that one of its env files has."""
+    given = () if web_app is None else web_app.environment
+    chosen = app_dir / web_app.env_file if web_app is not None and web_app.env_file else None
+    paths = _list_env_files(app_dir, places, is_web_app=web_app is not None)
+    if FILE_VALUES in places and any(map(read_env_file, paths)):
+        file, line = places[FILE_VALUES]
+        raise AppLoadError(
+            f"{file}:{line}: dotenv_values() would find nothing, since no host gets an env file.\n"
+            "Call load_dotenv() instead, and read os.environ.\n",
+            code="option_missing",
+        )
+    if chosen is not None:
+        # Whoever names a file has chosen what the app gets, unless it is half of the usual pair.
+        pair = [chosen.with_name(name) for name in _USUAL_PAIR if chosen.name in _USUAL_PAIR]
+        paths = [path for path in paths if path in pair and path != chosen]
     for path in paths:
         names = [name for name in read_env_file(path) if name not in given]
         in_file = dict(_match_reads(places, names))
@@ -48,23 +81,18 @@ def refuse_withheld_variables(app_dir: Path, places: Places, *, native: bool) ->
         if is_loaded and names and not in_file:
             in_file = {names[0]: places[ENV_FILE]}
         if in_file:
-            advice = (
-                f"Add: {quote_for_shell('--env-file', path)}\nTo keep some values from the "
-                "devices that may host, name a copy of the file that lacks them."
-                if web_app
-                else "No host gets that file. Move the setting from there into the code."
-            )
-            raise _make_error(in_file, f"in {path}", advice)
-    if not found:
-        return
-    if web_app is not None:
-        advice = f"Add: {quote_for_shell(*(word for name in found for word in ('--env', name)))}"
-    else:
-        advice = (
-            "An app.py gets only variables whose names begin with FTWEB_, and only with --native. "
-            "Use such a name, or put the setting into the code."
-        )
-    raise _make_error(found, "in this shell", f"{advice}\nTo run without a variable, unset it.")
+            raise _make_error(in_file, f"in {path}", _advise_on_file(path, web_app))
+
+
+def _advise_on_file(path: Path, web_app: WebApp | None) -> str:
+    if web_app is None:
+        return "No host gets that file. Move the setting from there into the code."
+    if web_app.env_file:
+        return f"Copy it and {web_app.env_file} into one new file, and give that to --env-file."
+    return (
+        f"Add: {quote_for_shell('--env-file', path)}\nTo keep some values from the "
+        "devices that may host, name a copy of the file that lacks them."
+    )
 
 
 def describe_laptop_variables(app_dir: Path, places: Places) -> str:

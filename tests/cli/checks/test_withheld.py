@@ -50,11 +50,11 @@ def test_every_way_to_read_counts_and_a_packages_own_reads_do_not(ftweb, registr
     source = "\n".join(["import os, helpers", *READS.values(), NO_READS, SITE])
     write(ftweb, {"blog.py": source, "requirements.txt": "helpers"})
     set_by_ftweb = "DJANGO_ALLOW_ASYNC_UNSAFE"
-    shell = dict.fromkeys([*READS, "PROXY", "PORT", "REMOTE_USER", set_by_ftweb], "value")
+    shell = dict.fromkeys([*READS, "PROXY", "PORT", "REMOTE_USER", set_by_ftweb], "open-sesame")
     said = ftweb("check", "blog:app", *mode, **shell, **registry.settings).stderr
     listed = {line.strip() for line in said.splitlines() if line.startswith("  ")}
     assert listed == {f"blog.py:{line}: {name}" for line, name in enumerate(READS, 2)}
-    assert "value" not in said
+    assert "open-sesame" not in said
 
 
 def test_a_read_counts_in_a_file_that_has_no_other(ftweb):
@@ -79,11 +79,9 @@ OTHER_SPELLINGS = {
     "COPIED": 'os.environ.copy().get("COPIED")',
     "AS_BYTES": 'os.environb.get(b"AS_BYTES")',
     "EXPANDED": 'os.path.expandvars("${EXPANDED}/mail")',
-    "SECRET_KEY": "def configure(app): app.config.update(os.environ)",
     "SCAN_KEY": '[value for name, value in os.environ.items() if name.startswith("SCAN_")]',
     "MERGED": 'merged = {"A": "1", **os.environ}; merged.get("MERGED")',
     "JOINED": '({"A": "1"} | os.environ).get("JOINED")',
-    "BY_OWN_HELPER": 'def view(): return setting("BY_OWN_HELPER")',
     "DATABASE_URL": "def connect(): import dj_database_url; dj_database_url.config()",
     "CACHE_URL": 'def caches(env): return env.cache(default="locmemcache://")',
     "REPLICA_URL": 'def databases(env): return env.db("REPLICA_URL"), env.email(var="UNSET")',
@@ -99,9 +97,7 @@ OTHER_SPELLINGS = {
 def test_a_read_counts_however_it_is_spelled(ftweb):
     lines = ["import os; BaseSettings = object", *OTHER_SPELLINGS.values(), SITE]
     lines += [
-        "def setting(name): return os.environ.get(name)",
         'def config(name): return {"OTHER_KEY": "Ada"}[name]',
-        'def any_key(service): return os.getenv(f"{service}_KEY"), os.getenv(f"{service}")',
         'def other_view(path): return path.startswith("OTHER_"), config("OTHER_KEY")',
     ]
     write(ftweb, {"blog.py": "\n".join(lines)})
@@ -146,9 +142,11 @@ def test_a_read_counts_in_a_module_that_only_a_view_imports(ftweb):
 
 def test_a_read_counts_in_a_module_that_only_a_string_names(ftweb):
     named = {"auth/backends.py": "LDAP", "tasks/mail.py": "MAIL", "jobs.py": "JOB", "pay.py": "PAY"}
+    named |= {"shop/card.py": "CARD"}
     blog = """
 BACKENDS = ["auth.backends.Backend", "tasks.mail", "jobs:Backend"]
 def view(): return importlib.import_module("pay"), open("deploy.sh"), "deploy"
+def other_view(kind): return importlib.import_module(f"shop.{kind}")
 """
     files = {
         file: f'import os\nclass Backend: key = os.getenv("{name}", "dev")'
@@ -158,6 +156,67 @@ def view(): return importlib.import_module("pay"), open("deploy.sh"), "deploy"
     said = ftweb("check", "blog:app", **dict.fromkeys([*named.values(), "TOKEN"], "value")).stderr
     listed = {line.strip() for line in said.splitlines() if line.startswith("  ")}
     assert listed == {f"{file}:2: {name}" for file, name in named.items()}
+
+
+PASSED_NAMES = {
+    "BY_IMPORT": 'def view(): return util.fetch("BY_IMPORT", "dev")',
+    "PORT": 'def view(): return util.fetch(name="PORT")',
+    "WORKERS": 'def view(): return [util.fetch(name) for name in ("WORKERS", "UNSET")]',
+    "BY_ATTRIBUTE": 'class Client: TOKEN_NAME = "BY_ATTRIBUTE"',
+}
+
+
+@pytest.mark.parametrize("read", ["os.getenv(name)", "app.config.from_mapping(os.environ)", "1"])
+def test_a_spelled_name_counts_if_a_helper_reads_whatever_it_is_given(ftweb, read):
+    lines = ["import util", *PASSED_NAMES.values(), 'ROLES = ["EDITOR"]', SITE]
+    util = f'import os\ndef fetch(name): return {read}\nkey = lambda kind: f"{{kind}}_KEY"'
+    write(ftweb, {"blog.py": "\n".join(lines), "util.py": util})
+    shell = dict.fromkeys([*PASSED_NAMES, "EDITOR", "OTHER_KEY"], "value")
+    said = ftweb("check", "blog:app", **shell).stderr
+    assert set(re.findall(r"--env (\w+)", said)) == (set() if read == "1" else set(PASSED_NAMES))
+
+
+@pytest.mark.parametrize(
+    "read",
+    [
+        'def setting(name): return os.environ.get(name)\nview = lambda: setting("SECRET_KEY")',
+        "def configure(app): app.config.update(os.environ)",
+    ],
+)
+def test_the_secret_key_counts_through_an_own_helper_or_flasks_configuration(ftweb, read):
+    write(ftweb, {"blog.py": f"import os\n{read}\n{SITE}"})
+    assert "Add: --env SECRET_KEY\n" in ftweb("check", "blog:app", SECRET_KEY="real").stderr
+
+
+def test_a_computed_beginning_does_not_ask_for_other_programs_keys(ftweb):
+    write(ftweb, {"blog.py": f'import os\nkey = lambda of: os.getenv(f"{{of}}_KEY")\n{SITE}'})
+    check(ftweb, "blog:app", OTHER_KEY="value")
+
+
+def test_the_shell_does_not_lose_to_an_env_file_unasked(ftweb):
+    write(ftweb, {"blog.py": f'import os\nKEY = os.getenv("KEY")\n{SITE}', ".env": "KEY=dev"})
+    given = ("blog:app", "--env-file", ".env")
+    assert "Add: --env KEY\n" in ftweb("check", *given, KEY="real").stderr
+    check(ftweb, *given, KEY="dev")
+    check(ftweb, *given, "--env", "KEY", KEY="real")
+
+
+def test_neither_of_two_env_files_is_dropped(ftweb):
+    source = f'import os\nload = lambda: (load_dotenv(), load_dotenv(".env.local"))\n{SITE}'
+    write(ftweb, {"blog.py": source, ".env": "A=1", ".env.local": "B=2", "both.env": "A=1\nB=2"})
+    one, other = ("--env-file", ".env"), ("--env-file", ".env.local")
+    for options in (one, other, one + other):
+        assert "into one" in ftweb("check", "blog:app", *options).stderr
+    check(ftweb, "blog:app", "--env-file", "both.env")
+
+
+def test_an_app_that_takes_values_from_the_env_file_itself_is_refused(ftweb):
+    write(ftweb, {"blog.py": f"load = lambda: dotenv_values()\n{SITE}", ".env": "KEY=real"})
+    said = ftweb("check", "blog:app", "--env-file", ".env").stderr
+    assert "blog.py:1: dotenv_values() would find nothing" in said
+    merging = f"import os\nload = lambda: {{**dotenv_values(), **os.environ}}\n{SITE}"
+    write(ftweb, {"blog.py": merging})
+    check(ftweb, "blog:app", "--env-file", ".env")
 
 
 def test_an_import_that_fails_without_the_variable_names_it(ftweb):
@@ -188,6 +247,8 @@ def test_only_a_native_host_runs_an_app_py_that_reads_the_laptops_variables(ftwe
         ("lambda: load_dotenv()", "../../.env"),
         ('lambda: load_dotenv(BASE_DIR.parent / ".env")', "../.env"),
         ('lambda: load_dotenv(BASE_DIR.parent / "conf" / ".env")', "../conf/.env"),
+        ('lambda: env.read_env(BASE_DIR / ".envs" / ".django")', ".envs/.django"),
+        ('lambda: load_dotenv("prod.env", encoding="utf-8")', "prod.env"),
         ('PATH = ".env.production"', ".env.production"),
     ],
 )
