@@ -95,7 +95,8 @@ class VariableRecord:
             file = getattr(sys.modules.get(settings.__module__), "__file__", None)
             if file and (own := self._name_file(file)):
                 place = own, vars(settings).get("__firstlineno__", 1)
-                yield from ((name.upper(), place) for name in _list_variables(settings))
+                for name in _list_variables(settings):  # it ignores their case
+                    yield from ((name.upper(), place), (name.lower(), place))
 
     def _read_own_modules(self) -> Iterator[tuple[str, bytes]]:
         """Yield the app's modules with their source, also those that it imports later."""

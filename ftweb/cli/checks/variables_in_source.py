@@ -16,6 +16,9 @@ ENV_FILE: Final = ".env"
 NAMED_FILE: Final = "./"
 """Begins a name that is no variable's, but the path of such a file as the source spells it."""
 
+ANY_VARIANT: Final = "./.env.*"
+"""Stands among the names for a file whose ending is computed, as in ``f".env.{stage}"``."""
+
 FILE_VALUES: Final = "dotenv_values()"
 """Stands among the names for a call that takes values from an env file, not from variables."""
 
@@ -25,7 +28,7 @@ ANY_NAME: Final = "any name"
 MAY_READ: Final = re.compile(rb"env|config|BaseSettings|expandvars")
 """Every way to read a variable has one of these words."""
 
-_ENV_PATH: Final = re.compile(
+ENV_PATH: Final = re.compile(
     r"(?!/)([\w.-]+/)*\.(env|flaskenv)([.-](?!example|sample|template|dist)[\w-]+)*"
 )
 
@@ -158,7 +161,9 @@ class VariableReads(PythonSource):
                 yield f"{next(_list_strings(*arguments, *node.keywords), 'FLASK')}_*"
             case ast.Call(func=reader) if _LOADER.fullmatch(self._name(reader)):
                 yield from self._list_loaded(node)
-            case ast.Constant(str(path)) if _ENV_PATH.fullmatch(path):
+            case ast.Constant(".env."):
+                yield ANY_VARIANT
+            case ast.Constant(str(path)) if ENV_PATH.fullmatch(path):
                 yield NAMED_FILE + path
             case ast.Call(reader, arguments, options) if self._name(reader) in _DEFAULT_NAMES:
                 given = [*arguments, *(one.value for one in options if one.arg in ("env", "var"))]

@@ -9,21 +9,24 @@ from __future__ import annotations
 import os
 from collections.abc import Collection, Iterator, Mapping
 from fnmatch import fnmatchcase
+from itertools import product
 from pathlib import Path, PurePosixPath
-from typing import Final
 
 from ftweb.app.web_app import WebApp, read_web_app
 from ftweb.bridge.base.environment import is_for_laptop_only, is_passed_on
 from ftweb.bridge.maintenance.check import quote_for_shell
-from ftweb.cli.checks.variables_in_source import ENV_FILE, FILE_VALUES, NAMED_FILE
+from ftweb.cli.checks.variables_in_source import (
+    ANY_VARIANT,
+    ENV_FILE,
+    ENV_PATH,
+    FILE_VALUES,
+    NAMED_FILE,
+)
 from ftweb.cli.web_app import read_env_file
 from ftweb.errors import AppLoadError
 
 type Places = Mapping[str, tuple[str, int]]
 """The file and line that reads each variable."""
-
-_USUAL_PAIR: Final = (ENV_FILE, ".env.local")
-"""Apps load both, the second over the first."""
 
 
 def refuse_withheld_variables(app_dir: Path, places: Places, *, native: bool) -> None:
@@ -59,7 +62,7 @@ def refuse_withheld_variables(app_dir: Path, places: Places, *, native: bool) ->
 
 def _refuse_missed_files(app_dir: Path, places: Places, web_app: WebApp | None) -> None:
     """Raise ``AppLoadError`` if the app would lack values that one of its env files has."""
-    given = () if web_app is None else web_app.environment
+    given = {} if web_app is None else web_app.environment
     chosen = app_dir / web_app.env_file if web_app is not None and web_app.env_file else None
     paths = _list_env_files(app_dir, places, is_web_app=web_app is not None)
     if FILE_VALUES in places and any(map(read_env_file, paths)):
@@ -70,27 +73,33 @@ def _refuse_missed_files(app_dir: Path, places: Places, web_app: WebApp | None) 
             code="option_missing",
         )
     if chosen is not None:
-        # Whoever names a file has chosen what the app gets, unless it is half of the usual pair.
-        pair = [chosen.with_name(name) for name in _USUAL_PAIR if chosen.name in _USUAL_PAIR]
-        paths = [path for path in paths if path in pair and path != chosen]
+        # Whoever names another file has chosen what the app gets. One of its own may be only half.
+        beside = [path for path in paths if path.parent == chosen.parent and path != chosen]
+        paths = beside if chosen in paths else []
     for path in paths:
-        names = [name for name in read_env_file(path) if name not in given]
+        typed = () if web_app is None else web_app.variables
+        values = read_env_file(path).items()
+        names = [name for name, value in values if name not in typed and given.get(name) != value]
         in_file = dict(_match_reads(places, names))
         # A library's search ends at the nearest file, so one further up may be for anything.
         is_loaded = ENV_FILE in places and (path == paths[0] or ".." not in path.parts)
         if is_loaded and names and not in_file:
             in_file = {names[0]: places[ENV_FILE]}
         if in_file:
-            raise _make_error(in_file, f"in {path}", _advise_on_file(path, web_app))
+            files = [one for one in (chosen, *paths) if one and one.parent == path.parent]
+            raise _make_error(in_file, f"in {path}", _advise_on_files(files, web_app))
 
 
-def _advise_on_file(path: Path, web_app: WebApp | None) -> str:
+def _advise_on_files(paths: list[Path], web_app: WebApp | None) -> str:
     if web_app is None:
         return "No host gets that file. Move the setting from there into the code."
-    if web_app.env_file:
-        return f"Copy it and {web_app.env_file} into one new file, and give that to --env-file."
+    if len(paths) > 1:
+        return (
+            f"The app may load any of {', '.join(path.name for path in paths)}. Copy the values "
+            "that the site needs into one new file, and give that to --env-file."
+        )
     return (
-        f"Add: {quote_for_shell('--env-file', path)}\nTo keep some values from the "
+        f"Add: {quote_for_shell('--env-file', paths[0])}\nTo keep some values from the "
         "devices that may host, name a copy of the file that lacks them."
     )
 
@@ -124,8 +133,17 @@ def _list_env_files(app_dir: Path, places: Places, *, is_web_app: bool) -> list[
     folders = [app_dir / one for one in sorted(inside)]
     folders += (app_dir / ("../" * up) for up in range(1, len(above) + 1))
     names = [ENV_FILE, *(name for name in places if name.startswith(NAMED_FILE))]
-    paths = dict.fromkeys(folder / name for folder in folders for name in names)
+    paths = dict.fromkeys(
+        path
+        for folder, name in product(folders, names)
+        for path in (_list_variants(folder) if name == ANY_VARIANT else [folder / name])
+    )
     return [path for path in paths if os.path.isfile(path) and os.access(path, os.R_OK)]  # noqa: PTH113 (it never raises)
+
+
+def _list_variants(folder: Path) -> list[Path]:
+    """Return the files such as ``.env.production`` in a folder, but no examples."""
+    return sorted(path for path in folder.glob(ANY_VARIANT) if ENV_PATH.fullmatch(path.name))
 
 
 def _make_error(found: Places, where: str, advice: str) -> AppLoadError:

@@ -122,7 +122,7 @@ class Settings(Mail, Base):
 
 def test_settings_count_with_the_prefix_and_the_fields_that_they_inherit(ftweb):
     write(ftweb, {"blog.py": INHERITED_SETTINGS + SITE, "requirements.txt": "pydantic-settings"})
-    names = {"APP_SECRET_KEY", "APP_MAIL_KEY", "APP_BACKUP__MAIL_KEY", "TOKEN"}
+    names = {"APP_SECRET_KEY", "APP_MAIL_KEY", "APP_BACKUP__MAIL_KEY", "TOKEN", "new_token"}
     shell = dict.fromkeys([*names, "SECRET_KEY"], "value")
     said = ftweb("check", "blog:app", "--native", **shell).stderr
     assert set(re.findall(r"--env (\w+)", said)) == names, said
@@ -201,12 +201,19 @@ def test_the_shell_does_not_lose_to_an_env_file_unasked(ftweb):
     check(ftweb, *given, "--env", "KEY", KEY="real")
 
 
-def test_neither_of_two_env_files_is_dropped(ftweb):
-    source = f'import os\nload = lambda: (load_dotenv(), load_dotenv(".env.local"))\n{SITE}'
-    write(ftweb, {"blog.py": source, ".env": "A=1", ".env.local": "B=2", "both.env": "A=1\nB=2"})
+@pytest.mark.parametrize(
+    "load, second",
+    [('load_dotenv(".env.local")', "A=2"), ('load_dotenv(f".env.{stage}")', "B=2")],
+)
+def test_neither_of_two_env_files_is_dropped(ftweb, load, second):
+    source = f"import os\nload = lambda stage: (load_dotenv(), {load})\n{SITE}"
+    files = {".env": "A=1", ".env.local": second, ".env.example": "C=3", "both.env": "A=2\nB=2"}
+    write(ftweb, {"blog.py": source, **files})
     one, other = ("--env-file", ".env"), ("--env-file", ".env.local")
-    for options in (one, other, one + other):
-        assert "into one" in ftweb("check", "blog:app", *options).stderr
+    for options in ((), one, other, one + other):
+        said = ftweb("check", "blog:app", *options).stderr
+        assert "into one" in said
+        assert "example" not in said
     check(ftweb, "blog:app", "--env-file", "both.env")
 
 
