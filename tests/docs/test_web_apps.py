@@ -106,6 +106,7 @@ def follow_page(terminal, commands):
     for arguments in commands:
         if "--env-file" in arguments:  # any earlier, ftweb would ask for these options
             (terminal.home / ".env").write_text("SECRET_KEY=from-the-file\n", "utf-8")
+        if "SECRET_KEY" in arguments:
             terminal.environment["SECRET_KEY"] = "the shell's"
         if arguments[0] == "run":
             process, visitor = start(terminal, *arguments)
