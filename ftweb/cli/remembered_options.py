@@ -3,7 +3,7 @@
 - Databases, folders and variables add up. A new ``--env-file`` or ``--requirements`` replaces the
   old one. ``--forget-options`` drops them all.
 - The file of ``--env-file`` is read again. ``--env NAME`` keeps its value if the shell has none.
-  A start is refused if a variable has left the file.
+  A start is refused if a variable has left the file, or if the shell contradicts a typed value.
 - If the project has lost its record (:mod:`.sites`), as in a new checkout, the label of the data
   still names the options, without values. A start that lacks one is refused.
 """
@@ -11,12 +11,14 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Collection
 from pathlib import Path
 
 import click
 import msgspec
 
 from ftweb.app.web_app import WebApp
+from ftweb.bridge.base.environment import is_passed_on
 from ftweb.bridge.data.label import read_label, save_label
 from ftweb.bridge.maintenance.check import quote_for_shell
 from ftweb.errors import AppLoadError
@@ -111,6 +113,33 @@ def refuse_lost_variables(app_dir: Path, now: WebApp, before: WebApp) -> None:
             f"{_format([('--env', f'{name}=VALUE') for name in lost])}\n"
             "To do without them, start once with: "
             f"--forget-options {_format(_list_as_typed(now))}\n",
+            code="option_missing",
+        )
+
+
+def refuse_outdated_values(now: WebApp, typed: Collection[str]) -> None:
+    """Check that the shell has no other value for a remembered ``--env NAME=VALUE``.
+
+    It may be a secret that its owner has replaced.
+
+    Args:
+        typed: the names that this command has given to ``--env``.
+
+    Raises:
+        AppLoadError: ``option_missing``, with the variables.
+    """
+    outdated = [
+        name
+        for name in now.variables
+        if name not in typed
+        and not is_passed_on(name)  # every shell has these, such as LANG
+        and os.environ.get(name, now.environment[name]) != now.environment[name]
+    ]
+    if outdated:
+        raise AppLoadError(
+            f"This shell has other values than the site's last start for: {', '.join(outdated)}\n"
+            f"To use the shell's, add: {_format([('--env', name) for name in outdated])}\n"
+            "To keep the site's, unset them.\n",
             code="option_missing",
         )
 

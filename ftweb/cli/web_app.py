@@ -150,11 +150,12 @@ def choose_app(
     if use == "data" and not has_options and (last := before or saved) is not None:
         web_app = last if target in (last.target, MANAGE) else _recall(folder, web_app, before)
     elif use != "dev" and not forgets:
-        web_app = _recall(folder, web_app, before)
+        typed, web_app = web_app.variables, _recall(folder, web_app, before)
         if use != "data" and site is not None:
             remembered_options.refuse_missing_options(site, web_app)
             if before is not None:
                 remembered_options.refuse_lost_variables(folder, web_app, before)
+                remembered_options.refuse_outdated_values(web_app, typed)
     elif forgets and before is not None:
         remembered_options.announce_forgotten(web_app, before)
     save_web_app(folder, web_app)

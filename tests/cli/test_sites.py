@@ -226,3 +226,10 @@ def test_an_app_py_that_has_moved_goes_on_with_its_data(shop):
     assert "This goes on with the data of" in shop.said
     shop.move("copy", shutil.copytree)
     assert "(data_unclear)" in shop.start(".")
+
+
+def test_a_remembered_value_does_not_outlast_a_new_one_in_the_shell(shop):
+    assert shop.visit(*FIRST, "--env", "SECRET_KEY=old")["SECRET_KEY"] == "old"
+    shop.ftweb.environment["SECRET_KEY"] = "rotated"
+    assert "add: --env SECRET_KEY\n" in shop.start("shop:app")
+    assert shop.visit("--env", "SECRET_KEY")["SECRET_KEY"] == "rotated"
