@@ -39,6 +39,20 @@ TOLD = "".join(f"{n}. {n} + 1?\nIt is {n + 1}.\nA) 2\nB) 3\nAnswer: {n + 1}\n\n"
 ORDER = "# Sky\n\nPage 2\n## Sort from the Sun:\nkind: ordering\n- Venus\n- Earth\n- Mars\n"
 BRACKETS = "1. The word [bee] has three letters.\n2. The word [hive] has four letters.\n"
 PLURALS = "1. What is the plural of Mutter?\nAnswer: Mütter\n\n2. Who stings?\nAnswer: bees\n"
+LATE_LESSON = """() => {
+    const [watchers, connection] = [c.shared.stateWatchers, Object.getPrototypeOf(c)];
+    const [notify, send] = [watchers.notify.bind(watchers), connection.send];
+    let [shown, arrived] = [c.state, () => {}];
+    watchers.notify = (now) => (now.lesson === shown.lesson ? notify(now) : arrived());
+    connection.send = async function (message) {
+        if (message.type === "start_run") [watchers.notify, connection.send] = [notify, send];
+        const replied = send.apply(this, arguments);
+        notify((shown = c.state));
+        if (message.type === "select_lesson") await new Promise((done) => (arrived = done));
+        return replied;
+    };
+}"""
+"""Until a class starts, the page sees a change of lesson only when it sends its next request."""
 
 chapter = Chapter()
 
@@ -245,6 +259,7 @@ async def start_a_class_during_an_import(school):
 async def start_another_lesson_during_an_import(school):
     get = school.get
     await school.clear_desk()
+    await school.page.evaluate(LATE_LESSON)
     async with school.hold_calls("Blob.prototype", "arrayBuffer", "this instanceof File"):
         await get("import").set_input_files(make_upload("next.md", b"# Next\n\n## Why?\n"))
         await school.press("to-start")

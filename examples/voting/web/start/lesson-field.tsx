@@ -33,7 +33,8 @@ export async function waitForLesson(): Promise<string> {
   const kept = chosen?.imports === imports && chosen.id === viewedLessonId.value && chosen.id;
   await Promise.allSettled([addingSample, imports]); // they tell of their own failures
   if (kept && kept !== viewedLessonId.value) await viewLesson(kept);
-  return viewedLessonId.value;
+  // The view follows the state, which may still show the class in the imported lesson.
+  return kept || viewedLessonId.value;
 }
 
 function chooseLesson(id: string): void {
