@@ -42,17 +42,20 @@ PLURALS = "1. What is the plural of Mutter?\nAnswer: Mütter\n\n2. Who stings?\n
 LATE_LESSON = """() => {
     const [watchers, connection] = [c.shared.stateWatchers, Object.getPrototypeOf(c)];
     const [notify, send] = [watchers.notify.bind(watchers), connection.send];
-    let [shown, arrived] = [c.state, () => {}];
-    watchers.notify = (now) => (now.lesson === shown.lesson ? notify(now) : arrived());
+    let [shown, check] = [c.state, () => {}];
+    const until = (holds) => new Promise((done) => (check = () => holds() && done())());
+    watchers.notify = (now) => (now.lesson === shown.lesson && notify(now), check());
     connection.send = async function (message) {
         if (message.type === "start_run") [watchers.notify, connection.send] = [notify, send];
-        const replied = send.apply(this, arguments);
+        if (message.type !== "select_lesson") return send.apply(this, arguments);
+        await until(() => c.state.lessons[message.lesson_id]?._order.length);
         notify((shown = c.state));
-        if (message.type === "select_lesson") await new Promise((done) => (arrived = done));
-        return replied;
+        const reply = await send.apply(this, arguments);
+        await until(() => c.state.lesson === message.lesson_id);
+        return reply;
     };
 }"""
-"""Until a class starts, the page sees a change of lesson only when it sends its next request."""
+"""Until a class starts, the page sees a change of lesson only when it asks for the next one."""
 
 chapter = Chapter()
 
