@@ -255,11 +255,12 @@ const NodeStatus = v.object({
 
 /** From the node worker, as JSON text. One post may have several, each on a line. */
 export const NodeToNet = v.variant("kind", [
+  // The most frequent come first, since valibot builds an issue for each option that it passes.
+  v.object({ kind: v.literal("frame"), text: v.string() }),
+  v.object({ kind: v.literal("position"), left: FinalPosition }),
+  NodeStatus,
   v.object({ kind: v.literal("pong") }),
   v.object({ kind: v.literal("up"), nodeId: v.string() }),
-  v.object({ kind: v.literal("frame"), text: v.string() }),
-  NodeStatus,
-  v.object({ kind: v.literal("position"), left: FinalPosition }),
   /** The bridge's challenge on the socket for HTTP. */
   v.object({ kind: v.literal("challenged"), nonce: v.string() }),
   v.object({
