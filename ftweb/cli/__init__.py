@@ -20,6 +20,7 @@ Each part imports only from those below it::
     web_app      turns ``module:app`` and its options into an app, with remembered_options
     sites        which data directories a project has, also after it has moved
     datadir      where a server's data is saved by default
+    env_files    reads a file such as ``.env``
     network      the options that say how a bridge is reached, with remembered_network
     signals      stops a command before its bridge runs
     terminal     logs, questions, colours and quoting in any terminal

@@ -3,7 +3,8 @@
 - Databases, folders and variables add up. A new ``--env-file`` or ``--requirements`` replaces the
   old one. ``--forget-options`` drops them all.
 - The file of ``--env-file`` is read again. ``--env NAME`` keeps its value if the shell has none.
-  A start is refused if a variable has left the file, or if the shell contradicts a typed value.
+  A start is refused if a variable has left the file, or if the shell or a change to the file
+  contradicts a remembered ``--env``.
 - If the project has lost its record (:mod:`.sites`), as in a new checkout, the label of the data
   still names the options, without values. A start that lacks one is refused.
 """
@@ -21,6 +22,7 @@ from ftweb.app.web_app import WebApp
 from ftweb.bridge.base.environment import is_passed_on
 from ftweb.bridge.data.label import read_label, save_label
 from ftweb.bridge.maintenance.check import quote_for_shell
+from ftweb.cli.env_files import name_env_file, read_overridden_values
 from ftweb.errors import AppLoadError
 
 
@@ -142,6 +144,37 @@ def refuse_outdated_values(now: WebApp, typed: Collection[str]) -> None:
             "To keep the site's, unset them.\n",
             code="option_missing",
         )
+
+
+def refuse_changed_file(
+    app_dir: Path, now: WebApp, typed: Collection[str], overridden: dict[str, str]
+) -> None:
+    """Check that a remembered ``--env`` hides no value that is new in the env file.
+
+    Args:
+        typed: the names that this command has given to ``--env``.
+        overridden: the file's values that ``--env`` hid at the last start, such as placeholders.
+
+    Raises:
+        AppLoadError: ``option_missing``, with the variables.
+    """
+    changed = [
+        name
+        for name, value in read_overridden_values(app_dir, now).items()
+        if name not in typed and value != overridden.get(name)
+    ]
+    if not changed:
+        return
+    file = name_env_file(now)
+    dropped = {("--env-file", file), *(("--env", now.variables[name]) for name in changed)}
+    others = [option for option in _list_as_typed(now) if option not in dropped]
+    raise AppLoadError(
+        f"{app_dir / file} has new values, but the site would keep those of an earlier --env: "
+        f"{', '.join(changed)}\nTo use the file's, start once with: "
+        f"--forget-options {_format([*others, ('--env-file', file)])}\n"
+        "To keep the site's, give them to --env again.\n",
+        code="option_missing",
+    )
 
 
 def _list_as_typed(web_app: WebApp) -> list[tuple[str, str]]:

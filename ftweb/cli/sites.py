@@ -26,6 +26,7 @@ from ftweb.bridge.base.private import write_private
 from ftweb.bridge.data.label import Label, read_label, save_label
 from ftweb.bridge.maintenance.check import quote_for_shell
 from ftweb.cli.datadir import data_dir_of, label_of, user_data_dir
+from ftweb.cli.env_files import read_overridden_values
 from ftweb.cli.terminal import confirm
 from ftweb.errors import AppLoadError, FtwebError
 
@@ -45,16 +46,36 @@ class UnclearDataError(FtwebError):
         super().__init__(message, code="data_unclear")
 
 
+class _SiteRecord(WebApp, frozen=True, kw_only=True):
+    """A web app's entry in :data:`SITES_FILE`."""
+
+    overridden: dict[str, str] = msgspec.field(default_factory=dict)
+    """The env file's values that ``--env`` hid at the last start. No host may get them."""
+
+
 def read_sites(app_dir: Path) -> Sites:
     """Return the sites that a project has listed, or raise ``AppLoadError``."""
+    return _read_sites_as(app_dir, WebApp)
+
+
+def recall_overridden_values(app_dir: Path, data_dir: Path) -> dict[str, str]:
+    """Return the env file's values that ``--env`` hid at a site's last start."""
+    record = _read_sites_as(app_dir, _SiteRecord).get(data_dir.resolve())
+    return {} if record is None else record.overridden
+
+
+def _read_sites_as[R: WebApp](app_dir: Path, kind: type[R]) -> dict[Path, R | None]:
     path = app_dir / SITES_FILE
     try:
-        listed = msgspec.json.decode(path.read_bytes(), type=dict[str, WebApp | None])
+        listed = msgspec.json.decode(path.read_bytes(), type=dict[str, dict[str, object] | None])
+        return {
+            (app_dir / name).resolve(): None if entry is None else msgspec.convert(entry, kind)
+            for name, entry in listed.items()
+        }
     except FileNotFoundError, NotADirectoryError:
         return {}
     except (OSError, ValueError) as error:
         raise AppLoadError(f"{path} cannot be read: {error}. Delete it.") from None
-    return {(app_dir / name).resolve(): options for name, options in listed.items()}
 
 
 def record_site(app_dir: Path, data_dir: Path, label: Label) -> None:
@@ -68,11 +89,15 @@ def record_site(app_dir: Path, data_dir: Path, label: Label) -> None:
     save_label(data_dir, msgspec.structs.replace(label, options=options))
     if label.built_in:
         return
-    others = {path: given for path, given in read_sites(root).items() if read_label(path)}
+    others = {one: got for one, got in _read_sites_as(root, _SiteRecord).items() if read_label(one)}
     others.pop(site, None)
+    record = None
+    if web_app is not None:
+        overridden = read_overridden_values(root, web_app)
+        record = _SiteRecord(**msgspec.structs.asdict(web_app), overridden=overridden)
     listed = {
         str(path.relative_to(root) if path.is_relative_to(root) else path): given
-        for path, given in (others | {site: web_app}).items()
+        for path, given in (others | {site: record}).items()
     }
     # An app's folder may be read-only. Its labels still tell which data is its own.
     with suppress(OSError, UnicodeError):

@@ -10,7 +10,7 @@ from __future__ import annotations
 import ast
 import os
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any, Final, Literal
@@ -22,6 +22,7 @@ from ftweb.app.api.loader import APP_FILE
 from ftweb.app.api.server import NAME_BYTES
 from ftweb.app.web_app import MANAGE, SAVED_WEB_APP, WebApp, read_web_app
 from ftweb.cli.builtin import find_app
+from ftweb.cli.env_files import read_env_file
 from ftweb.errors import AppLoadError
 
 _TARGET: Final = re.compile(r"([\w.-]+):([^\W\d][\w.]*(?:\(.*\))?)", re.DOTALL)
@@ -154,12 +155,23 @@ def choose_app(
         if use != "data" and site is not None:
             remembered_options.refuse_missing_options(site, web_app)
             if before is not None:
-                remembered_options.refuse_lost_variables(folder, web_app, before)
-                remembered_options.refuse_outdated_values(web_app, typed)
+                _refuse_stale_variables(folder, site, web_app, before, typed)
     elif forgets and before is not None:
         remembered_options.announce_forgotten(web_app, before)
     save_web_app(folder, web_app)
     return folder
+
+
+def _refuse_stale_variables(
+    folder: Path, site: Path, now: WebApp, before: WebApp, typed: Collection[str]
+) -> None:
+    """Check that the shell and the env file have not changed under the remembered variables."""
+    from ftweb.cli import remembered_options, sites  # late, as above
+
+    remembered_options.refuse_lost_variables(folder, now, before)
+    remembered_options.refuse_outdated_values(now, typed)
+    overridden = sites.recall_overridden_values(folder, site)
+    remembered_options.refuse_changed_file(folder, now, typed, overridden)
 
 
 def _recall(folder: Path, web_app: WebApp, before: WebApp | None) -> WebApp:
@@ -274,22 +286,6 @@ def _locate_file(folder: Path, path: str) -> str:
     # The file itself may be a link that is to be followed anew each time.
     root, absolute = folder.resolve(), Path(path).parent.resolve() / Path(path).name
     return absolute.relative_to(root).as_posix() if root in absolute.parents else str(absolute)
-
-
-def read_env_file(path: Path, advice: str = "") -> dict[str, str]:
-    """Return the variables in a file, or raise ``click.UsageError`` with this further advice."""
-    from io import StringIO
-
-    from dotenv import dotenv_values  # late: few commands need it
-
-    from ftweb.cli.encoding import read_text
-
-    try:
-        values = dotenv_values(stream=StringIO(read_text(path)))
-    except OSError as error:
-        message = f"--env-file: {path} cannot be read: {error.strerror}.{advice}"
-        raise click.UsageError(message) from None
-    return {name: value for name, value in values.items() if value is not None}
 
 
 def save_web_app(folder: Path, web_app: WebApp) -> None:

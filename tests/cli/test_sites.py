@@ -233,3 +233,20 @@ def test_a_remembered_value_does_not_outlast_a_new_one_in_the_shell(shop):
     shop.ftweb.environment["SECRET_KEY"] = "rotated"
     assert "add: --env SECRET_KEY\n" in shop.start("shop:app")
     assert shop.visit("--env", "SECRET_KEY")["SECRET_KEY"] == "rotated"
+
+
+@pytest.mark.parametrize("file, given", [("keys.env", ("--env-file", "keys.env")), (".env", ())])
+def test_a_remembered_value_does_not_outlast_a_new_one_in_the_env_file(shop, file, given):
+    write(shop.ftweb, {file: "SECRET_KEY=placeholder\n"})
+    data = Path(shop.start("shop:app", *FIRST, *given, "--env", "SECRET_KEY=old"))
+    assert shop.visit()["SECRET_KEY"] == "old"
+    assert "placeholder" not in (shop.ftweb.home / ".ftweb" / "web-app.json").read_text()
+    assert not any(b"placeholder" in one.read_bytes() for one in data.rglob("*") if one.is_file())
+
+    write(shop.ftweb, {file: "SECRET_KEY=rotated\n"})
+    assert shop.ftweb("database", "run", "--app", ".", "-c", "pass").returncode == 0
+    taking = ("--forget-options", "--database", "shop.db", "--env-file", file)
+    assert f"start once with: {' '.join(taking)}\n" in shop.start("shop:app")
+    assert "rotated" not in shop.said
+    assert shop.start("shop:app", "--env", "SECRET_KEY=old") == shop.start("shop:app") == str(data)
+    assert shop.visit(*taking)["SECRET_KEY"] == "rotated"

@@ -22,7 +22,7 @@ from ftweb.cli.checks.variables_in_source import (
     FILE_VALUES,
     NAMED_FILE,
 )
-from ftweb.cli.web_app import read_env_file
+from ftweb.cli.env_files import read_env_file
 from ftweb.errors import AppLoadError
 
 type Places = Mapping[str, tuple[str, int]]
