@@ -39,23 +39,6 @@ TOLD = "".join(f"{n}. {n} + 1?\nIt is {n + 1}.\nA) 2\nB) 3\nAnswer: {n + 1}\n\n"
 ORDER = "# Sky\n\nPage 2\n## Sort from the Sun:\nkind: ordering\n- Venus\n- Earth\n- Mars\n"
 BRACKETS = "1. The word [bee] has three letters.\n2. The word [hive] has four letters.\n"
 PLURALS = "1. What is the plural of Mutter?\nAnswer: Mütter\n\n2. Who stings?\nAnswer: bees\n"
-LATE_LESSON = """() => {
-    const [watchers, connection] = [c.shared.stateWatchers, Object.getPrototypeOf(c)];
-    const [notify, send] = [watchers.notify.bind(watchers), connection.send];
-    let [shown, check] = [c.state, () => {}];
-    const until = (holds) => new Promise((done) => (check = () => holds() && done())());
-    watchers.notify = (now) => (now.lesson === shown.lesson && notify(now), check());
-    connection.send = async function (message) {
-        if (message.type === "start_run") [watchers.notify, connection.send] = [notify, send];
-        if (message.type !== "select_lesson") return send.apply(this, arguments);
-        await until(() => c.state.lessons[message.lesson_id]?._order.length);
-        notify((shown = c.state));
-        const reply = await send.apply(this, arguments);
-        await until(() => c.state.lesson === message.lesson_id);
-        return reply;
-    };
-}"""
-"""Until a class starts, the page sees a change of lesson only when it asks for the next one."""
 
 chapter = Chapter()
 
@@ -262,7 +245,6 @@ async def start_a_class_during_an_import(school):
 async def start_another_lesson_during_an_import(school):
     get = school.get
     await school.clear_desk()
-    await school.page.evaluate(LATE_LESSON)
     async with school.hold_calls("Blob.prototype", "arrayBuffer", "this instanceof File"):
         await get("import").set_input_files(make_upload("next.md", b"# Next\n\n## Why?\n"))
         await school.press("to-start")
@@ -273,3 +255,19 @@ async def start_another_lesson_during_an_import(school):
     await school.wait_for("c.state.run._name === '7t'")
     assert await school.read("c.state.lessons[c.state.lesson]._title") == "Shapes"
     await expect(get("go-on")).to_be_visible()
+
+
+@chapter.add_step
+async def keep_the_lesson_that_was_chosen_during_an_import(school):
+    get = school.get
+    await school.clear_desk()
+    async with school.hold_calls("Blob.prototype", "arrayBuffer", "this instanceof File"):
+        await get("import").set_input_files(make_upload("last.md", b"# Last\n\n## Why?\n"))
+        await school.press("to-start")
+        chosen = await get("today-lesson").select_option(label="Shapes")
+    await expect(get("notice")).to_contain_text("last.md")
+    assert [await get("today-lesson").input_value()] == chosen
+    await get("today-class").fill("7u")
+    await school.press("start-now")
+    await school.wait_for("c.state.run._name === '7u'")
+    assert await school.read("c.state.lessons[c.state.lesson]._title") == "Shapes"

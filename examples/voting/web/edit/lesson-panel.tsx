@@ -8,8 +8,8 @@ import { explain, t } from "/lib/words.js";
 import { deleteLesson, lessonSelect, UndoNote } from "../authoring/deleting";
 import { createBlankDraft, openDraft, openedDraft, switchToLesson } from "../authoring/editor";
 import { unsavedDrafts } from "../authoring/unsaved-drafts";
-import { viewLesson } from "../handover/handover";
 import { FileControls } from "../import/file-controls";
+import { viewChosenLesson } from "../import/lesson-choice";
 import { abbreviateQuestion, getLessonTitle } from "../model/lessons";
 import { chosenLesson, viewedLessonId } from "../model/place";
 import { createTag, send, state } from "../model/server";
@@ -35,7 +35,7 @@ const showError = (error: unknown): void => showNotice(explain(error));
 
 async function createLesson(): Promise<void> {
   const [tag, before] = [createTag(), viewedLessonId.value];
-  const made = Promise.all([send("create_lesson", { tag }), viewLesson(`l${tag}`)]);
+  const made = Promise.all([send("create_lesson", { tag }), viewChosenLesson(`l${tag}`)]);
   switchToLesson(`l${tag}`); // at once, so that what is typed next belongs to that lesson
   await made.catch((error) => {
     chosenLesson.value = before;
@@ -46,7 +46,7 @@ async function createLesson(): Promise<void> {
 
 function chooseLesson(id: string): void {
   switchToLesson(id);
-  viewLesson(id).catch(showError);
+  viewChosenLesson(id).catch(showError);
 }
 
 export const LessonPanel = (): VNode => (

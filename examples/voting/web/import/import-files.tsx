@@ -7,7 +7,6 @@ import type { VNode } from "preact";
 import type { Columns, Report } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
 import { correctedIds } from "../authoring/saving";
-import { viewLesson } from "../handover/handover";
 import { countVotes } from "../model/lessons";
 import { chosenLesson, goTo, stageOnly, viewedLessonId } from "../model/place";
 import { loadReader } from "../model/question-reader";
@@ -21,6 +20,7 @@ import { addLessons, readReports, waitForState } from "./add-lessons";
 import type { ImportOutcome } from "./add-lessons";
 import type { ReviewRow } from "./block-row";
 import { ColumnPicker } from "./column-picker";
+import { forgetLessonChoice, viewImportedLesson } from "./lesson-choice";
 import { importPdf, isPdf } from "./pdf";
 import { findReplaceableLessons, getCommonTitle, replaceLessons } from "./replace-lessons";
 import { FileReport } from "./report";
@@ -49,10 +49,11 @@ let queue: Promise<unknown> = Promise.resolve();
 
 /** Does the `work` once the earlier work is done, so that no import is lost. */
 function enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
+  forgetLessonChoice();
   return (queue = queue.then(work, work));
 }
 
-/** Resolves once the imports that have begun are done. It is another promise after each new one. */
+/** Resolves once the imports that have begun are done. */
 export const waitForImports = (): Promise<unknown> => queue;
 
 function showError(error: unknown): false {
@@ -111,7 +112,7 @@ async function showImport(made: Import, news: ImportOutcome[]): Promise<void> {
   const [first] = news.flatMap(({ lessons }) => lessons);
   const last = news.flatMap(({ blocks }) => blocks.value.flatMap(({ id }) => id ?? [])).pop();
   latestImport.value = made;
-  if (first) await viewLesson(first);
+  if (first) await viewImportedLesson(first);
   if (last && !news[0]?.replaced) await waitForState((now) => last in now._questions);
   showLatestImport();
 }

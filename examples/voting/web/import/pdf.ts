@@ -4,7 +4,6 @@
 
 import { signal } from "@preact/signals";
 import { t } from "/lib/words.js";
-import { viewLesson } from "../handover/handover";
 import { listQuestions } from "../model/lessons";
 import { goTo, stageOnly } from "../model/place";
 import { connection, createTag, send, state } from "../model/server";
@@ -19,6 +18,7 @@ import {
   uploadFile,
   SLIDES_AT_ONCE,
 } from "../slides/uploading";
+import { viewImportedLesson } from "./lesson-choice";
 
 const PRESENTATION = /\.(pp[ts][xm]?|pot[xm]|f?odp)$/i;
 /** The files in a presentation's zip. A `.key` is Keynote's only then: it may be a quiz's key. */
@@ -132,5 +132,5 @@ async function saveDeck(file: File, deck: string, pages: number, into?: string):
       : send("delete_lesson", { lesson_id }));
     throw error;
   }
-  if (!into) await viewLesson(lesson_id);
+  if (!into) await viewImportedLesson(lesson_id);
 }

@@ -6,6 +6,7 @@ import { explain, t } from "/lib/words.js";
 import { viewLesson } from "../handover/handover";
 import { addLessons, readReports, waitForState } from "../import/add-lessons";
 import { waitForImports } from "../import/import-files";
+import { viewChosenLesson } from "../import/lesson-choice";
 import { getLessonTitle, isBlankLesson } from "../model/lessons";
 import { goTo, viewedLessonId } from "../model/place";
 import { loadReader } from "../model/question-reader";
@@ -20,26 +21,18 @@ export const hasLesson = computed(() =>
 
 let addingSample: Promise<unknown> = Promise.resolve();
 
-/** The lesson that the teacher last chose here, and the imports that had begun by then. */
-let chosen: { id: string; imports: Promise<unknown> } | undefined;
-
 /**
  * Resolves to today's lesson. That is the sample or a file's lesson, if one is being added and the
  * teacher has not chosen another since. A class that started earlier would have the wrong lesson, and
  * could be paused when the page turns to the new one.
  */
 export async function waitForLesson(): Promise<string> {
-  const imports = waitForImports();
-  const kept = chosen?.imports === imports && chosen.id === viewedLessonId.value && chosen.id;
-  await Promise.allSettled([addingSample, imports]); // they tell of their own failures
-  if (kept && kept !== viewedLessonId.value) await viewLesson(kept);
-  // The view follows the state, which may still show the class in the imported lesson.
-  return kept || viewedLessonId.value;
+  await Promise.allSettled([addingSample, waitForImports()]); // they tell of their own failures
+  return viewedLessonId.value;
 }
 
 function chooseLesson(id: string): void {
-  chosen = { id, imports: waitForImports() };
-  viewLesson(id).catch((error) => showNotice(explain(error)));
+  viewChosenLesson(id).catch((error) => showNotice(explain(error)));
 }
 
 async function addSampleLesson(): Promise<void> {
