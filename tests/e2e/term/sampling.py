@@ -245,14 +245,15 @@ async def start_a_class_during_an_import(school):
 async def start_another_lesson_during_an_import(school):
     get = school.get
     await school.clear_desk()
+    await get("today-lesson").select_option(label="Shapes")
     async with school.hold_calls("Blob.prototype", "arrayBuffer", "this instanceof File"):
         await get("import").set_input_files(make_upload("next.md", b"# Next\n\n## Why?\n"))
+        await get("stop-import").wait_for()
         await school.press("to-start")
-        await get("today-lesson").select_option(label="Shapes")
         await get("today-class").fill("7t")
         await school.press("start-now")
+        await school.wait_for("c.state.run._name === '7t'")
     await expect(get("notice")).to_contain_text("next.md")
-    await school.wait_for("c.state.run._name === '7t'")
     assert await school.read("c.state.lessons[c.state.lesson]._title") == "Shapes"
     await expect(get("go-on")).to_be_visible()
 

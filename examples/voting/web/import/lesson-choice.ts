@@ -5,9 +5,13 @@ import { viewLesson } from "../handover/handover";
 
 let hasChosen = false;
 
-/** Shows a lesson, which the imports that have begun then leave in view. */
-export function viewChosenLesson(id: string): Promise<void> {
+/** Has the imports that have begun leave the viewed lesson in view. */
+export function keepViewedLesson(): void {
   hasChosen = true;
+}
+
+export function viewChosenLesson(id: string): Promise<void> {
+  keepViewedLesson();
   return viewLesson(id);
 }
 

@@ -6,7 +6,7 @@ import { explain, t } from "/lib/words.js";
 import { viewLesson } from "../handover/handover";
 import { addLessons, readReports, waitForState } from "../import/add-lessons";
 import { waitForImports } from "../import/import-files";
-import { viewChosenLesson } from "../import/lesson-choice";
+import { keepViewedLesson, viewChosenLesson } from "../import/lesson-choice";
 import { getLessonTitle, isBlankLesson } from "../model/lessons";
 import { goTo, viewedLessonId } from "../model/place";
 import { loadReader } from "../model/question-reader";
@@ -22,12 +22,13 @@ export const hasLesson = computed(() =>
 let addingSample: Promise<unknown> = Promise.resolve();
 
 /**
- * Resolves to today's lesson. That is the sample or a file's lesson, if one is being added and the
- * teacher has not chosen another since. A class that started earlier would have the wrong lesson, and
- * could be paused when the page turns to the new one.
+ * Resolves to today's lesson, which is the one that the teacher sees. If that is blank, she means
+ * the sample or the file that is being added.
  */
 export async function waitForLesson(): Promise<string> {
-  await Promise.allSettled([addingSample, waitForImports()]); // they tell of their own failures
+  if (isBlankLesson(state.value, viewedLessonId.value))
+    await Promise.allSettled([addingSample, waitForImports()]); // they tell of their own failures
+  else keepViewedLesson();
   return viewedLessonId.value;
 }
 
